@@ -5,7 +5,7 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>etcd's data model on an ordered keyspace that is split into Raft groups.</description>
@@ -14,24 +14,21 @@
     <module>runtime</module>
     <module>proto</module>
     <module>raft</module>
-    <module>raft-tests</module>
     <module>region</module>
-    <module>simulations</module>
     <module>placement-driver</module>
     <module>client-sdk</module>
     <module>gateway</module>
     <module>store-node</module>
     <module>server</module>
     <module>embedded</module>
-    <module>soak</module>
-    <module>bench</module>
     <module>console</module>
     <module>datamove</module>
     <module>cli</module>
-    <module>cli-tests</module>
+    <module>bench</module>
     <module>spring-boot-starter</module>
     <module>bom</module>
     <module>distribution</module>
+    <module>tests</module>
   </modules>
 
   <properties>
@@ -62,6 +59,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <ycsb.version>0.17.0</ycsb.version>
+    <errorprone.version>2.42.0</errorprone.version>
+    <nullaway.version>0.14.3</nullaway.version>
     <junit.version>5.14.1</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -77,19 +76,15 @@
     <jvm.native.access></jvm.native.access>
     <!-- The launcher turns this off: a warning that a newer JDK adds must not stop a user's first start. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+    <errorprone.skip>false</errorprone.skip>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
-         Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn.
-         The first compiler is cheap, so methods leave the interpreter early. With a variable number of threads it reads the
-         free memory after each method. -->
-    <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.25 -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads -XX:MetaspaceSize=160m ${huge.pages.option}</quick.jvm.options>
-    <test.jvm.options>-Xms384m -Xmx1g ${quick.jvm.options} -XX:+UseSerialGC</test.jvm.options>
-    <!-- Set by the profile huge-pages. -->
-    <huge.pages.option/>
-    <!-- Classes of integration tests that run at the same time: most of them wait more than they compute. They share one JVM,
-         which loads and compiles the servers once. A class that inspects or changes the whole JVM needs JUnit's @Isolated. -->
-    <cluster.test.threads>2</cluster.test.threads>
-    <!-- JVMs that run the unit tests of a module. Modules beside which no other can be built use two. -->
-    <unit.test.forks>1</unit.test.forks>
+         Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn. -->
+    <short.lived.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</short.lived.jvm.options>
+    <test.heap>1g</test.heap>
+    <test.jvm.options>-Xms384m -Xmx${test.heap} ${short.lived.jvm.options}</test.jvm.options>
+    <!-- Classes of simulations or cluster tests that run at the same time in one JVM. A class that inspects or changes the whole JVM
+         needs JUnit's @Isolated. -->
+    <test.threads>2</test.threads>
     <!-- Set by the profile coverage. -->
     <argLine/>
     <!-- Profile release: how the published POM is made (flatten-maven-plugin). -->
@@ -97,6 +92,7 @@
     <flatten.dependencies>direct</flatten.dependencies>
     <deploy.skip>true</deploy.skip>
     <!-- "none" in modules of which f29f8852 kept only a part of fedf471's API: the comparison with f29f8852 covers that part. -->
+    <api.f89d241d.phase>verify</api.f89d241d.phase>
     <api.9bba3394.phase>verify</api.9bba3394.phase>
     <api.741beee4.phase>verify</api.741beee4.phase>
     <api.f29f8852.phase>verify</api.f29f8852.phase>
@@ -134,7 +130,8 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-store-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.quorate</groupId><artifactId>quorate-soak</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId><version>${project.version}</version></dependency>
@@ -276,6 +273,32 @@
             <!-- A module that needs an annotation processor names it. -->
             <proc>none</proc>
           </configuration>
+          <executions>
+            <execution>
+              <!-- Error Prone and NullAway take several times as long as the compiler, so only "verify" runs them. -->
+              <id>error-prone</id><phase>pre-integration-test</phase><goals><goal>testCompile</goal></goals>
+              <configuration>
+                <skip>${errorprone.skip}</skip>
+                <compileSourceRoots>
+                  <root>${project.build.sourceDirectory}</root>
+                  <root>${project.build.testSourceDirectory}</root>
+                </compileSourceRoots>
+                <outputDirectory>${project.build.directory}/checked-classes</outputDirectory>
+                <proc>none</proc>
+                <annotationProcessorPaths combine.self="override">
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <!-- InlineMeSuggester's annotation would be a dependency of every user. InvalidBlockTag rejects Javadoc's tag "hidden". -->
+                  <arg>-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
@@ -283,7 +306,6 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
           <configuration>
-            <forkCount>${unit.test.forks}</forkCount>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
             <includes>
               <include>**/*Test.java</include>
@@ -295,7 +317,6 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
           <configuration>
             <includes>
-              <include>**/*IT.java</include>
               <include>**/*Simulation.java</include>
               <include>**/*Properties.java</include>
             </includes>
@@ -304,8 +325,8 @@
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent
                 junit.jupiter.execution.parallel.config.strategy = fixed
-                junit.jupiter.execution.parallel.config.fixed.parallelism = ${cluster.test.threads}
-                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${cluster.test.threads}
+                junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
               </configurationParameters>
             </properties>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
@@ -344,6 +365,14 @@
             </parameter>
           </configuration>
           <executions>
+            <execution>
+              <id>f89d241d</id><phase>${api.f89d241d.phase}</phase><goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>f89d241d</version></dependency>
+                </oldVersion>
+              </configuration>
+            </execution>
             <execution>
               <id>9bba3394</id><phase>${api.9bba3394.phase}</phase><goals><goal>cmp</goal></goals>
               <configuration>
@@ -391,7 +420,7 @@
           <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version>
         </plugin>
         <plugin>
-          <groupId>org.codehaus.mojo</groupId><artifactId>appassembler-maven-plugin</artifactId><version>2.1.0</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
@@ -401,7 +430,7 @@
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
               </includes>
-              <palantirJavaFormat><version>2.103.0</version><style>GOOGLE</style></palantirJavaFormat>
+              <palantirJavaFormat><version>2.103.0</version><style>GOOGLE</style><formatJavadoc>true</formatJavadoc></palantirJavaFormat>
               <removeUnusedImports/>
             </java>
           </configuration>
@@ -438,34 +467,26 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway take most of the compilation time. -Derrorprone.skip disables them, as the launcher does. -->
-      <id>error-prone</id>
-      <activation><property><name>!errorprone.skip</name></property></activation>
-      <modules><module>build/compiler</module></modules>
+      <!-- Runs the tests that "mvn verify" leaves out, and nothing else. They need etcd, etcdctl, Chromium and promtool. -->
+      <id>cluster-tests</id>
+      <properties>
+        <errorprone.skip>true</errorprone.skip>
+        <japicmp.skip>true</japicmp.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
       <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerId>checking</compilerId>
-              <compilerArgs combine.children="append">
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-XepDisableWarningsInGeneratedCode</arg>
-                <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
-                <!-- Its annotation would be a dependency of every user. -->
-                <arg>-Xep:InlineMeSuggester:OFF</arg>
-                <!-- It rejects Javadoc's standard tag hidden. -->
-                <arg>-Xep:InvalidBlockTag:OFF</arg>
-                <arg>-Xep:NullAway:ERROR</arg>
-                <arg>-XepOpt:NullAway:OnlyNullMarked=true</arg>
-                <arg>-XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
-              </compilerArgs>
-            </configuration>
-            <dependencies>
-              <dependency><groupId>io.quorate.build</groupId><artifactId>quorate-compiler</artifactId><version>1-SNAPSHOT</version></dependency>
-            </dependencies>
-          </plugin>
-        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+              <configuration><skip>true</skip></configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+              <configuration><includes><include>**/*IT.java</include></includes></configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <profile>
@@ -548,12 +569,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- In a virtual machine, faults of small pages take a notable part of the tests' time. -->
-      <id>huge-pages</id>
-      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
-      <properties><huge.pages.option>-XX:+UseTransparentHugePages</huge.pages.option></properties>
     </profile>
     <profile>
       <id>jdk21-and-later</id>

@@ -5,9 +5,10 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>quorate-distribution</artifactId>
+  <packaging>pom</packaging>
   <name>Quorate distribution</name>
   <description>The archive quorate-VERSION.tar.gz and the Debian package: launcher, libraries, configuration, unit files.</description>
 
@@ -16,20 +17,12 @@
   </properties>
 
   <dependencies>
-    <!-- Renders the Helm chart. -->
-    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>0.0.16</version><scope>test</scope></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <!-- Nothing but tests is compiled here. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>default-jar</id><phase>none</phase></execution></executions>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -50,6 +43,7 @@
           <execution>
             <id>third-party-notices</id><phase>prepare-package</phase><goals><goal>add-third-party</goal></goals>
             <configuration>
+              <acceptPomPackaging>true</acceptPomPackaging>
               <excludedScopes>test,provided</excludedScopes>
               <excludedGroups>^io\.quorate$</excludedGroups>
               <outputDirectory>${project.build.directory}/generated-files</outputDirectory>
@@ -90,11 +84,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <!-- The module cli-tests runs at the same time, and needs the ports of its stopped servers again. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><systemPropertyVariables><quorate.test.ports>11000</quorate.test.ports></systemPropertyVariables></configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId>

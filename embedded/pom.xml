@@ -5,28 +5,19 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>quorate-embedded</artifactId>
   <name>Quorate embedded</name>
   <description>A whole cluster in one JVM, for development and for tests.</description>
   <properties>
-    <!-- Only the simulations run beside this module. -->
-    <cluster.test.threads>4</cluster.test.threads>
     <!-- The published jar contains quorate-raft and jraft: see the profile release. -->
     <raft.included>false</raft.included>
     <raft.excluded>none</raft.excluded>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <!-- jetcd's Vert.x takes netty 4.2 throughout. -->
-      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${jetcd.netty.version}</version><type>pom</type><scope>import</scope></dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><optional>${raft.included}</optional></dependency>
     <dependency>
@@ -46,7 +37,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Only for those who use the extension, and they have it. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><type>test-jar</type><scope>test</scope></dependency>

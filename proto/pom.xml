@@ -5,14 +5,13 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>quorate-proto</artifactId>
   <name>Quorate proto</name>
   <description>The contract: wire messages and the value records that every part shares.</description>
 
   <properties>
-    <unit.test.forks>2</unit.test.forks>
     <api.fedf471.phase>none</api.fedf471.phase>
     <!-- Generated classes would take minutes and thousands of pages. -->
   </properties>
@@ -60,24 +59,6 @@
           </binaryMavenPlugins>
         </configuration>
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>
-      </plugin>
-      <plugin>
-        <!-- Error Prone also spends a minute on sources that it is told to ignore, so the generated ones are compiled first, without it. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>generated</id><phase>process-resources</phase><goals><goal>compile</goal></goals>
-            <configuration>
-              <compileSourceRoots><root>${project.build.directory}/generated-sources/protobuf</root></compileSourceRoots>
-              <compilerArgs combine.self="override"><arg>-Xlint:-options</arg></compilerArgs>
-              <compilerId>javac</compilerId>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-compile</id>
-            <configuration><compileSourceRoots><root>${project.build.sourceDirectory}</root></compileSourceRoots></configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>

@@ -5,14 +5,13 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>quorate-raft</artifactId>
   <name>Quorate raft</name>
   <description>An independent multi-group Raft on sofa-jraft: one shared log, shared threads, one stream per store pair.</description>
 
   <properties>
-    <cluster.test.threads>1</cluster.test.threads>
     <!-- The parent of jraft-core is in no public repository, so its dependencies are listed in the published POM. -->
     <flatten.dependencies>all</flatten.dependencies>
   </properties>
@@ -33,9 +32,9 @@
     <plugins>
       <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
-        <!-- The module raft-tests runs the integration tests. -->
+        <!-- Each JVM runs one class at a time: Lincheck instruments all of it, and other tests count its threads. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><includes><include>**/*Simulation.java</include><include>**/*Properties.java</include></includes></configuration>
+        <configuration><forkCount>2</forkCount><properties combine.self="override"/></configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
@@ -48,18 +47,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- The report counts only tests that run in this module. -->
-      <id>coverage</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-            <configuration><includes combine.children="append"><include>**/*IT.java</include></includes></configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

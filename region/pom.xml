@@ -5,14 +5,14 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>quorate-region</artifactId>
   <name>Quorate region</name>
   <description>One region: commands and their rules, MVCC, the shared RocksDB, the state machine.</description>
 
   <properties>
-    <unit.test.forks>2</unit.test.forks>
+    <api.f89d241d.phase>none</api.f89d241d.phase>
     <api.9bba3394.phase>none</api.9bba3394.phase>
     <api.741beee4.phase>none</api.741beee4.phase>
     <api.fedf471.phase>none</api.fedf471.phase>
@@ -34,11 +34,6 @@
     <plugins>
       <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
-        <!-- The module simulations runs the simulations and property tests. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><includes><include>**/*IT.java</include></includes></configuration>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -49,20 +44,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- The report counts only tests that run in this module. -->
-      <id>coverage</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <includes combine.children="append"><include>**/*Simulation.java</include><include>**/*Properties.java</include></includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

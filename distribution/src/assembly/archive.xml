@@ -29,12 +29,12 @@
         <exclude>site.ycsb:*</exclude>
         <exclude>org.apache.htrace:*</exclude>
         <exclude>org.codehaus.jackson:*</exclude>
-        <exclude>io.quorate:quorate-soak</exclude>
+        <exclude>io.quorate:quorate-bench</exclude>
         <exclude>org.apache.commons:commons-math3</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
-      <!-- Only the commands that need them load these. A checkout has the same list: cli/pom.xml. -->
+      <!-- Only the commands that need them load these. A checkout has the same list: cli/pom.xml and bench/pom.xml. -->
       <outputDirectory>lib/tools</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
@@ -48,7 +48,7 @@
         <include>site.ycsb:*</include>
         <include>org.apache.htrace:*</include>
         <include>org.codehaus.jackson:*</include>
-        <include>io.quorate:quorate-soak</include>
+        <include>io.quorate:quorate-bench</include>
         <include>org.apache.commons:commons-math3</include>
       </includes>
     </dependencySet>

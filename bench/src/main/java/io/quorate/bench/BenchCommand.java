@@ -8,7 +8,6 @@ import io.quorate.bench.elastic.GapsCommand;
 import io.quorate.bench.elastic.PlacementLoadCommand;
 import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.load.RegionWritersCommand;
-import io.quorate.bench.load.RehearsalCommand;
 import io.quorate.bench.load.SummaryCommand;
 import io.quorate.bench.load.TxnLoadCommand;
 import io.quorate.bench.micro.MicroCommand;
@@ -23,6 +22,7 @@ import io.quorate.bench.watch.FanOutCommand;
 import io.quorate.bench.watch.LeaseLoadCommand;
 import io.quorate.bench.watch.OverwriteCommand;
 import io.quorate.bench.ycsb.YcsbCommand;
+import io.quorate.cli.local.RehearsalCommand;
 import picocli.CommandLine.Command;
 
 /** {@code quorate bench}: the benchmarks. Module cli adds them to the command. */

@@ -1,4 +1,7 @@
-/** Benchmarks as commands: YCSB, closed-loop load, scaling, cost of many Raft groups, and micro-benchmarks. */
+/**
+ * Benchmarks as commands: YCSB, closed-loop load, scaling, cost of many Raft groups, and
+ * micro-benchmarks.
+ */
 @NullMarked
 package io.quorate.bench;
 

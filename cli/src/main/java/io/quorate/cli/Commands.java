@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import io.quorate.bench.BenchCommand;
 import io.quorate.cli.admin.CanStopCommand;
 import io.quorate.cli.admin.CompactCommand;
 import io.quorate.cli.admin.InspectCommand;
@@ -40,22 +39,22 @@ import io.quorate.cli.kv.TxnCommand;
 import io.quorate.cli.kv.WatchCommand;
 import io.quorate.cli.local.ClusterCommand;
 import io.quorate.cli.local.DevCommand;
+import io.quorate.cli.local.RehearsalCommand;
 import io.quorate.cli.server.ConsoleCommand;
 import io.quorate.cli.server.GatewayCommand;
 import io.quorate.cli.server.PdCommand;
 import io.quorate.cli.server.ScheduleOptions;
 import io.quorate.cli.server.ServerCommand;
-import io.quorate.cli.soak.SoakCommand;
-import io.quorate.cli.soak.SoakFaultsCommand;
-import io.quorate.cli.soak.SoakLeaseCommand;
-import io.quorate.cli.soak.SoakWatchCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** The commands of {@code quorate}, in the order of the help. Building one is expensive. Stateless. */
+/**
+ * The commands of {@code quorate}, in the order of the help. Building one is expensive. Stateless.
+ */
 final class Commands {
   private static final List<Map.Entry<String, Class<?>>> ALL = List.of(
       Map.entry("dev", DevCommand.class),
@@ -101,17 +100,20 @@ final class Commands {
       Map.entry("user", UserCommand.class),
       Map.entry("role", RoleCommand.class),
       Map.entry("auth", AuthCommand.class),
-      Map.entry("completion", CompletionCommand.class),
-      Map.entry("soak", SoakCommand.class),
-      Map.entry("soak-watch", SoakWatchCommand.class),
-      Map.entry("soak-lease", SoakLeaseCommand.class),
-      Map.entry("soak-faults", SoakFaultsCommand.class),
-      Map.entry("bench", BenchCommand.class));
+      Map.entry("completion", CompletionCommand.class));
+
+  /** Commands of the module bench, by class name: the launcher adds that module only for them. */
+  private static final List<Map.Entry<String, String>> TOOLS = List.of(
+      Map.entry("soak", "io.quorate.soak.command.SoakCommand"),
+      Map.entry("soak-watch", "io.quorate.soak.command.SoakWatchCommand"),
+      Map.entry("soak-lease", "io.quorate.soak.command.SoakLeaseCommand"),
+      Map.entry("soak-faults", "io.quorate.soak.command.SoakFaultsCommand"),
+      Map.entry("bench", "io.quorate.bench.BenchCommand"));
 
   private Commands() {}
 
   static List<String> names() {
-    return ALL.stream().map(Map.Entry::getKey).toList();
+    return Stream.concat(ALL.stream(), TOOLS.stream()).map(Map.Entry::getKey).toList();
   }
 
   /** Builds the commands whose names are wanted, and adds them to the root. */
@@ -120,6 +122,15 @@ final class Commands {
       if (wanted.test(command.getKey())) {
         root.addSubcommand(command.getKey(), command.getValue());
       }
+    }
+    for (Map.Entry<String, String> tool : TOOLS) {
+      if (wanted.test(tool.getKey())) {
+        root.addSubcommand(tool.getKey(), load(tool.getValue()));
+      }
+    }
+    if (wanted.test("rehearse")) {
+      // For the launcher; it is not listed.
+      root.addSubcommand(RehearsalCommand.class);
     }
     if (wanted.test("server")) {
       CommandLine server = Objects.requireNonNull(root.getSubcommands().get("server"));
@@ -130,6 +141,15 @@ final class Commands {
       CommandLine pd = Objects.requireNonNull(root.getSubcommands().get("pd"));
       ScheduleOptions.addTo(pd);
       PdMemberCommands.addTo(pd);
+    }
+  }
+
+  private static Class<?> load(String tool) {
+    try {
+      return Class.forName(tool);
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(
+          tool + " is not on the class path; start the command with the launcher 'quorate'", e);
     }
   }
 }

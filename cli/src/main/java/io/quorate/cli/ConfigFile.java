@@ -26,8 +26,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Reads options from a file, as {@code name=value} with the names of the long options. The command line has precedence
- * over the file, and the file over the defaults. An unknown name is an error. Not thread-safe.
+ * Reads options from a file, as {@code name=value} with the names of the long options. The command
+ * line has precedence over the file, and the file over the defaults. An unknown name is an error.
+ * Not thread-safe.
  */
 final class ConfigFile implements IDefaultValueProvider {
   static final String OPTION = "--config";
@@ -158,7 +159,9 @@ final class ConfigFile implements IDefaultValueProvider {
     }
   }
 
-  /** Earlier versions took a path literally. If such a file or directory is in use, it stays in use. */
+  /**
+   * Earlier versions took a path literally. If such a file or directory is in use, it stays in use.
+   */
   private String path(ConfigLine line, List<String> warnings) {
     String literal = line.literalValue();
     boolean inUse = isInUse(literal);
@@ -205,7 +208,10 @@ final class ConfigFile implements IDefaultValueProvider {
     return texts;
   }
 
-  /** Returns the place of a rejected value as the start of a message, if the value is from this file. */
+  /**
+   * Returns the place of a rejected value as the start of a message, if the value is from this
+   * file.
+   */
   Optional<String> origin(ParameterException failure) {
     if (failure.getArgSpec() instanceof OptionSpec option && failure.getValue() != null) {
       return Optional.ofNullable(values.get(option.longestName()))

@@ -16,8 +16,8 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Logs errors to standard error, for commands that would spend much of their time on starting Logback. Public only
- * because SLF4J creates it. Thread-safe.
+ * Logs errors to standard error, for commands that would spend much of their time on starting
+ * Logback. Public only because SLF4J creates it. Thread-safe.
  */
 public final class ErrorLogProvider implements SLF4JServiceProvider {
   private final IMarkerFactory markers = new BasicMarkerFactory();

@@ -83,7 +83,8 @@ final class EtcdNames {
   }
 
   /**
-   * Refuses the start of a process that reads no variables of etcd, if one of them would keep callers out.
+   * Refuses the start of a process that reads no variables of etcd, if one of them would keep
+   * callers out.
    *
    * @param isSet whether the command line or its file has this option
    * @throws IllegalArgumentException with the option to use instead

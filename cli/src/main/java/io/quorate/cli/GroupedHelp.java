@@ -13,7 +13,10 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Shows first the commands and options that most users need. The generated pages have the same order. Used for one help text. */
+/**
+ * Shows first the commands and options that most users need. The generated pages have the same
+ * order. Used for one help text.
+ */
 final class GroupedHelp extends Help {
   /** The groups of commands, in the order of the help. */
   enum Group {

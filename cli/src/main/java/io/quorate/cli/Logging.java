@@ -10,7 +10,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Configures the logs on stderr: servers log their work, {@code dev} its warnings, and client commands only errors. */
+/**
+ * Configures the logs on stderr: servers log their work, {@code dev} its warnings, and client
+ * commands only errors.
+ */
 final class Logging {
   /** System property that logback.xml reads. */
   private static final String LEVEL = "quorate.log";
@@ -21,22 +24,31 @@ final class Logging {
       "max", "append");
 
   /**
-   * Keeps a reference, since the JDK forgets the level of an unreferenced logger. This logger warns once for each class
-   * of jraft's generated messages, which cannot be avoided.
+   * Keeps a reference, since the JDK forgets the level of an unreferenced logger. This logger warns
+   * once for each class of jraft's generated messages, which cannot be avoided.
    */
   private static final Logger PROTOBUF = Logger.getLogger("com.google.protobuf.GeneratedMessage");
 
   /** At INFO it logs a stack trace for each lost connection. */
   private static final Logger CONNECTIONS = Logger.getLogger("io.grpc.netty");
 
-  /** Logs every exception of a service and every invalid message. They are reported to the sender instead. */
+  /**
+   * Logs every exception of a service and every invalid message. They are reported to the sender
+   * instead.
+   */
   private static final Logger CALLS =
       Logger.getLogger("io.grpc.internal.SerializeReentrantCallsDirectExecutor");
 
-  /** Logs a stack trace for each name that does not resolve. The failed connection is reported anyway. */
+  /**
+   * Logs a stack trace for each name that does not resolve. The failed connection is reported
+   * anyway.
+   */
   private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
-  /** Warns with a stack trace when a client cancels a call or disconnects while a response is written. */
+  /**
+   * Warns with a stack trace when a client cancels a call or disconnects while a response is
+   * written.
+   */
   private static final Logger STREAMS =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
 

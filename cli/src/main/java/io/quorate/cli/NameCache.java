@@ -2,7 +2,10 @@ package io.quorate.cli;
 
 import java.security.Security;
 
-/** Limits how long the JVM and gRPC cache host names. A restarted pod keeps its name and gets a new address. */
+/**
+ * Limits how long the JVM and gRPC cache host names. A restarted pod keeps its name and gets a new
+ * address.
+ */
 final class NameCache {
   private static final String TTL = "networkaddress.cache.ttl";
   private static final String SECONDS = "1";

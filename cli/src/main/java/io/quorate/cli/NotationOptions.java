@@ -6,7 +6,10 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Removes {@code --hex} and {@code --tuple} from the help of the commands that neither read nor print keys. Scripts may still give them. Stateless. */
+/**
+ * Removes {@code --hex} and {@code --tuple} from the help of the commands that neither read nor
+ * print keys. Scripts may still give them. Stateless.
+ */
 final class NotationOptions {
   private static final List<String> NAMES = List.of("--hex", "--tuple");
 
@@ -28,7 +31,10 @@ final class NotationOptions {
     return !option.hidden() && !withoutEffect && !refused && !replaced;
   }
 
-  /** Creates the help of a command. That changes the order of its options, so it must not be executed afterwards. */
+  /**
+   * Creates the help of a command. That changes the order of its options, so it must not be
+   * executed afterwards.
+   */
   static Help help(CommandSpec command, Help.ColorScheme colors) {
     for (OptionSpec option : List.copyOf(command.options())) {
       if (!option.hidden() && !isListed(command, option)) {

@@ -12,8 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Describes the options of the servers, as the command line defines them: a page of the manual, and a configuration file for each
- * server. Pure.
+ * Describes the options of the servers, as the command line defines them: a page of the manual, and
+ * a configuration file for each server. Pure.
  */
 final class OptionReference {
   /** The servers that a configuration file can be given to. */

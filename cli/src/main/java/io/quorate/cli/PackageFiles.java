@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine;
 
-/** Writes the files of an archive that follow from the command line; the build of module distribution runs it. */
+/**
+ * Writes the files of an archive that follow from the command line; the build of module
+ * distribution runs it.
+ */
 public final class PackageFiles {
   private PackageFiles() {}
 

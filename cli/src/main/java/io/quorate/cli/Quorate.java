@@ -135,7 +135,10 @@ public final class Quorate implements Runnable {
     return exitCode;
   }
 
-  /** Only a server applies etcd's settings. Other processes refuse to start without one that restricts access. */
+  /**
+   * Only a server applies etcd's settings. Other processes refuse to start without one that
+   * restricts access.
+   */
   private static List<String> withEtcdSettings(
       CommandLine chosen,
       List<String> arguments,

@@ -94,7 +94,10 @@ final class Suggestions {
     throw new IllegalArgumentException("unknown command '" + word + "'" + advice + seeHelp(spec));
   }
 
-  /** Returns the message for a rejected command line. An unknown option explains more than its consequences. */
+  /**
+   * Returns the message for a rejected command line. An unknown option explains more than its
+   * consequences.
+   */
   static String explain(ParameterException failure, List<String> arguments) {
     CommandSpec spec = failure.getCommandLine().getCommandSpec();
     List<String> explained = arguments.stream()

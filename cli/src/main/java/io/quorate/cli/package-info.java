@@ -1,6 +1,6 @@
 /**
- * The command {@code quorate}: runs processes and clusters, and reads, writes and administers data. {@link Quorate} is
- * its main class.
+ * The command {@code quorate}: runs processes and clusters, and reads, writes and administers data.
+ * {@link Quorate} is its main class.
  */
 @NullMarked
 package io.quorate.cli;

@@ -18,17 +18,16 @@ public final class Launcher {
 
   private Launcher() {}
 
-  /** Returns variables that make processes start sooner: they use the build's Java and class data, and only its first compiler. */
+  /**
+   * Returns variables that make processes start sooner: they use the build's Java, and only its
+   * first compiler.
+   */
   public static Map<String, String> quickStart() {
-    String classes = System.getProperty("quorate.process.classes");
-    // The script splits the options at spaces.
-    boolean shared = classes != null && !classes.contains(" ");
     return Map.of(
         "QUORATE_JAVA_HOME",
         System.getProperty("java.home"),
         "QUORATE_JAVA_OPTS",
-        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads"
-            + (shared ? " -Xlog:cds*=off -XX:SharedArchiveFile=" + classes : ""));
+        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1");
   }
 
   /** Runs shell commands, which may call functions of the script. */
@@ -53,7 +52,9 @@ public final class Launcher {
     return start(Map.of(), new ProcessBuilder(line));
   }
 
-  /** Starts the program itself, whose caller ends it. Both standard streams are appended to the log. */
+  /**
+   * Starts the program itself, whose caller ends it. Both standard streams are appended to the log.
+   */
   public static Process start(Map<String, String> environment, List<String> arguments, Path log)
       throws IOException {
     List<String> line = new ArrayList<>(List.of(SCRIPT.toString()));

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the launcher calculates the same sizes as {@link MemoryBudget}. The launcher must set the heap size
- * before the JVM starts.
+ * Checks that the launcher calculates the same sizes as {@link MemoryBudget}. The launcher must set
+ * the heap size before the JVM starts.
  */
 class LauncherMemoryTest {
   private static final long MB = 1 << 20;

@@ -4,8 +4,8 @@ import io.quorate.api.Internal;
 import java.util.List;
 
 /**
- * Counts the memory that the response to one request uses, part by part as it is read. An implementation can end a
- * request whose response grows too large. Must be thread-safe.
+ * Counts the memory that the response to one request uses, part by part as it is read. An
+ * implementation can end a request whose response grows too large. Must be thread-safe.
  *
  * @hidden
  */
@@ -25,7 +25,10 @@ public interface AnswerMemory {
    */
   void add(long bytes);
 
-  /** Returns the largest result that one region may return for a transaction or deletion; 0 for no limit. */
+  /**
+   * Returns the largest result that one region may return for a transaction or deletion; 0 for no
+   * limit.
+   */
   default long maxResultBytes() {
     return 0;
   }

@@ -24,8 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link KvClient} with blocking methods: the same requests, deadlines and exceptions. Thread-safe, but must not
- * be called on the client's I/O threads. The I/O thread wakes the waiting thread directly.
+ * A {@link KvClient} with blocking methods: the same requests, deadlines and exceptions.
+ * Thread-safe, but must not be called on the client's I/O threads. The I/O thread wakes the waiting
+ * thread directly.
  */
 @Api
 public final class BlockingClient {
@@ -35,7 +36,9 @@ public final class BlockingClient {
     this.client = client;
   }
 
-  /** Executes any operation. The function of a transaction runs on the client's callback threads. */
+  /**
+   * Executes any operation. The function of a transaction runs on the client's callback threads.
+   */
   public <R> R execute(Operation<R> operation) {
     return execute(
         operation,
@@ -131,8 +134,7 @@ public final class BlockingClient {
 
   /** Compacts the history of the whole cluster, see {@link QuorateClient#compact}. */
   public void compact(long revision) {
-    var unused =
-        CallResults.await(client.base().compactDirect(revision).thenApply(done -> true), true);
+    CallResults.await(client.base().compactDirect(revision).thenApply(done -> true), true);
   }
 
   public Snapshot snapshot() {
@@ -150,7 +152,7 @@ public final class BlockingClient {
       CompletableFuture<Long> started = BaseClient.of(client)
           .map(base -> base.withinTimeout(watch.started()))
           .orElseGet(watch::started);
-      var unused = CallResults.await(started, false);
+      CallResults.await(started, false);
       return watch;
     } catch (RuntimeException e) {
       watch.close();
@@ -169,9 +171,9 @@ public final class BlockingClient {
   }
 
   /**
-   * Runs a transaction on the calling thread. The function reads the state at one revision, and its writes are
-   * committed if nothing that it read has changed since. Otherwise the function runs again. If it throws, nothing is
-   * written.
+   * Runs a transaction on the calling thread. The function reads the state at one revision, and its
+   * writes are committed if nothing that it read has changed since. Otherwise the function runs
+   * again. If it throws, nothing is written.
    *
    * @param timeout of all attempts together
    */
@@ -192,7 +194,10 @@ public final class BlockingClient {
     return CallResults.await(client.base().transactionStatus(id), false);
   }
 
-  /** Iterates over a range in key order at one revision. The next page is fetched while the current one is read. */
+  /**
+   * Iterates over a range in key order at one revision. The next page is fetched while the current
+   * one is read.
+   */
   public Iterator<KeyValue> iterate(KeyRange range, RangeOptions options) {
     return new PagedIterator(client.pages(range, options));
   }

@@ -23,7 +23,7 @@ public final class BlockingLeases {
 
   /** Ends a lease, and returns when its keys are deleted. */
   public void revoke(long id) {
-    var unused = CallResults.await(leases.revoke(id).thenApply(done -> true), true);
+    CallResults.await(leases.revoke(id).thenApply(done -> true), true);
   }
 
   /** Starts the time of a lease again, and returns it in seconds. */

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A watch whose updates a thread takes when it is ready for them. Used by one thread; {@link #close} is thread-safe. */
+/**
+ * A watch whose updates a thread takes when it is ready for them. Used by one thread;
+ * {@link #close} is thread-safe.
+ */
 @Api
 public final class BlockingWatch implements AutoCloseable {
   private final WatchSubscription subscription;
@@ -72,7 +75,7 @@ public final class BlockingWatch implements AutoCloseable {
   /** Same as {@link #take}, but returns an empty value if there is no update within the timeout. */
   public Optional<WatchUpdate> poll(Duration timeout) {
     try {
-      var unused = next.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      next.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

@@ -31,13 +31,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads many keys, several times faster than puts. Add the keys in any order, then call {@link #run}. They are sorted in temporary
- * files, which need free space of three times their size, and which not even a killed process leaves behind. The range is split and
- * spread over the stores, which ingest sorted files.
+ * Loads many keys, several times faster than puts. Add the keys in any order, then call
+ * {@link #run}. They are sorted in temporary files, which need free space of three times their
+ * size, and which not even a killed process leaves behind. The range is split and spread over the
+ * stores, which ingest sorted files.
  *
- * <p>An import is not atomic: each batch of up to 1 MiB has its own revision, and watchers receive its events. A key that exists with
- * the same value remains as it is, so an import can be repeated. It needs the permissions to read and write its keys. Not thread-safe.
- * Blocks. Must be closed.
+ * <p>An import is not atomic: each batch of up to 1 MiB has its own revision, and watchers receive
+ * its events. A key that exists with the same value remains as it is, so an import can be repeated.
+ * It needs the permissions to read and write its keys. Not thread-safe. Blocks. Must be closed.
  */
 @Api
 public final class BulkImport implements AutoCloseable {
@@ -75,8 +76,10 @@ public final class BulkImport implements AutoCloseable {
   /**
    * How an import runs.
    *
-   * @param resume whether to omit the search for keys with another value before the first write, which an interrupted import has done
-   * @param parallel maximum number of batches in progress, at least 1. Fewer leave more to other clients
+   * @param resume whether to omit the search for keys with another value before the first write,
+   *     which an interrupted import has done
+   * @param parallel maximum number of batches in progress, at least 1. Fewer leave more to other
+   *     clients
    */
   public record Options(boolean resume, int parallel) {
     public static final Options DEFAULT = new Options(false, 4);
@@ -101,8 +104,9 @@ public final class BulkImport implements AutoCloseable {
   }
 
   /**
-   * Starts an import whose temporary files are in the given directory. Its batches are no {@link Operation}s, so they do not pass a
-   * wrapper of the client. Failures name keys with the prefix of a view.
+   * Starts an import whose temporary files are in the given directory. Its batches are no
+   * {@link Operation}s, so they do not pass a wrapper of the client. Failures name keys with the
+   * prefix of a view.
    */
   public static BulkImport open(KvClient client, Path temporary) throws IOException {
     if (!Files.isDirectory(temporary) || !Files.isWritable(temporary)) {
@@ -120,13 +124,17 @@ public final class BulkImport implements AutoCloseable {
   /**
    * Adds a key. Nothing is sent yet.
    *
-   * @throws IllegalArgumentException if the key is empty, or too large for a put together with its value
+   * @throws IllegalArgumentException if the key is empty, or too large for a put together with its
+   *     value
    */
   public void add(Bytes key, Bytes value) throws IOException {
     add(key, value, "");
   }
 
-  /** Same, with the place where the key was read, such as a file and a line. The failure for a repeated key names it. */
+  /**
+   * Same, with the place where the key was read, such as a file and a line. The failure for a
+   * repeated key names it.
+   */
   public void add(Bytes key, Bytes value, String origin) throws IOException {
     requireNotStarted();
     if (key.isEmpty()) {
@@ -168,11 +176,13 @@ public final class BulkImport implements AutoCloseable {
   }
 
   /**
-   * Writes all keys to the cluster. After a failure some of them may be there ({@link #mayHaveWritten}): import the same data again.
+   * Writes all keys to the cluster. After a failure some of them may be there
+   * ({@link #mayHaveWritten}): import the same data again.
    *
    * @param progress called on this thread after each batch
    * @return the number of keys, including those that existed
-   * @throws IllegalArgumentException if a key was added twice, or exists with another value and is refused; nothing is written then
+   * @throws IllegalArgumentException if a key was added twice, or exists with another value and is
+   *     refused; nothing is written then
    */
   public long run(Options options, Consumer<Progress> progress)
       throws IOException, InterruptedException {
@@ -245,7 +255,10 @@ public final class BulkImport implements AutoCloseable {
     }
   }
 
-  /** Returns whether {@link #run} has written a key, or has sent a write whose outcome is unknown. Not final after an interrupt. */
+  /**
+   * Returns whether {@link #run} has written a key, or has sent a write whose outcome is unknown.
+   * Not final after an interrupt.
+   */
   public boolean mayHaveWritten() {
     return sender != null && sender.mayHaveWritten();
   }
@@ -273,7 +286,10 @@ public final class BulkImport implements AutoCloseable {
     batchFile.close();
   }
 
-  /** Runs a job for each batch until one fails. Unless this thread is interrupted, no job is in progress on return. */
+  /**
+   * Runs a job for each batch until one fails. Unless this thread is interrupted, no job is in
+   * progress on return.
+   */
   private static void forEach(
       List<ImportBatches.Batch> all,
       int parallel,
@@ -285,7 +301,7 @@ public final class BulkImport implements AutoCloseable {
         .toList();
     try (var running = new ParallelJobs<>("quorate-import", parallel, jobs)) {
       try {
-        var unused = running.await(done, () -> {});
+        running.await(done, () -> {});
       } catch (ExecutionException e) {
         running.finishRunning();
         throw e.getCause() instanceof RuntimeException failure

@@ -24,9 +24,10 @@ import java.util.function.Predicate;
  * @param clusterId id that the cluster must have; 0 accepts any cluster
  * @param credentials identity of the client, for permissions; absent: no identity
  * @param requestTimeout deadline of a request that sets none, for all attempts together
- * @param attemptTimeout time without a response after which a read is sent to another replica; doubles with each
- *     attempt
- * @param maxRequestBytes larger requests are refused before they are sent, as are those above the cluster's limit
+ * @param attemptTimeout time without a response after which a read is sent to another replica;
+ *     doubles with each attempt
+ * @param maxRequestBytes larger requests are refused before they are sent, as are those above the
+ *     cluster's limit
  * @param limits limits of the connection to each store
  * @param scanParallelism maximum number of regions that one range request reads at the same time
  * @param pageKeys keys per page of a paged or streamed range
@@ -36,12 +37,12 @@ import java.util.function.Predicate;
  * @param callbackExecutor completes futures; absent: a pool owned by the client
  * @param metrics registry for the client's metrics; absent: none are recorded
  * @param watch limits of watches
- * @param retriesWrites whether to retry puts, deletes and single-region transactions whose outcome is unknown; an
- *     idempotency key prevents a second execution
+ * @param retriesWrites whether to retry puts, deletes and single-region transactions whose outcome
+ *     is unknown; an idempotency key prevents a second execution
  * @param transactions limits of transactions over several regions
  * @param nearStore id of the store to prefer for reads that any replica may serve; 0: no preference
- * @param commitSteps called before each step of a commit over several regions; false ends the commit there, as if the
- *     process had died, to test recovery
+ * @param commitSteps called before each step of a commit over several regions; false ends the
+ *     commit there, as if the process had died, to test recovery
  * @param tracer makes a span of each request to a region
  */
 @Api
@@ -213,17 +214,13 @@ public record ClientConfig(
     return toBuilder().watch(ofWatches).build();
   }
 
-  /**
-   * @deprecated use {@link #retriesWrites}
-   */
+  /** @deprecated use {@link #retriesWrites} */
   @Deprecated
   public boolean repeatsWrites() {
     return retriesWrites;
   }
 
-  /**
-   * @deprecated use {@link #withRetriedWrites}
-   */
+  /** @deprecated use {@link #withRetriedWrites} */
   @Deprecated
   public ClientConfig withRepeatedWrites(boolean repeats) {
     return withRetriedWrites(repeats);
@@ -251,7 +248,10 @@ public record ClientConfig(
     return toBuilder().commitSteps(stepFilter).build();
   }
 
-  /** Collects the settings of a client. {@link ClientConfig} describes each of them. Not thread-safe. */
+  /**
+   * Collects the settings of a client. {@link ClientConfig} describes each of them. Not
+   * thread-safe.
+   */
   public static final class Builder {
     private List<Endpoint> placement;
     private long clusterId;
@@ -404,7 +404,8 @@ public record ClientConfig(
     /**
      * Returns the settings.
      *
-     * @throws IllegalArgumentException if there is no address, or a timeout or limit is not positive
+     * @throws IllegalArgumentException if there is no address, or a timeout or limit is not
+     *     positive
      */
     public ClientConfig build() {
       return new ClientConfig(

@@ -5,8 +5,8 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 
 /**
- * A condition of a transaction on one key, or on every key of a range. The version, revisions and lease of an absent
- * key are 0. A comparison of values never holds for an absent key.
+ * A condition of a transaction on one key, or on every key of a range. The version, revisions and
+ * lease of an absent key are 0. A comparison of values never holds for an absent key.
  *
  * @param range the key or keys to compare
  * @param target the field to compare

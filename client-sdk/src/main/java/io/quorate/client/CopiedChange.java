@@ -5,9 +5,9 @@ import io.quorate.api.Internal;
 /**
  * A change of another cluster, for {@link QuorateClient#copyChanges}.
  *
- * @param kv version after the change, with its original revisions; a deletion has only key and mod revision
+ * @param kv version after the change, with its original revisions; a deletion has only key and mod
+ *     revision
  * @param sub position among the changes of the same revision, from 0
- *
  * @hidden
  */
 @Internal

@@ -9,8 +9,9 @@ import io.quorate.model.KeyRange;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Passes everything on to another client. A subclass overrides {@link #execute(Operation, RequestOptions)} to count, log or fail
- * operations. For a blocking caller the future completes on an I/O thread, so its dependents must not block.
+ * Passes everything on to another client. A subclass overrides {@link #execute(Operation,
+ * RequestOptions)} to count, log or fail operations. For a blocking caller the future completes on
+ * an I/O thread, so its dependents must not block.
  */
 @Api
 public abstract class ForwardingClient implements KvClient {

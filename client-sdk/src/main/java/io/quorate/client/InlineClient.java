@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.api.Internal;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.UnreachableLeaders;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RequestLimits;
@@ -11,9 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@link QuorateClient} for callers that never block: the same requests, but their futures complete on the client's I/O
- * threads. This saves a thread switch per request. A callback that blocks delays all requests to that store.
- * Thread-safe.
+ * {@link QuorateClient} for callers that never block: the same requests, but their futures complete
+ * on the client's I/O threads. This saves a thread switch per request. A callback that blocks
+ * delays all requests to that store. Thread-safe.
  *
  * @hidden
  */
@@ -37,7 +38,7 @@ public final class InlineClient {
 
   /** Loads the first routes, unless they are known. */
   public void loadRoutes() {
-    var unused = client.regions().directory().load(Bytes.EMPTY);
+    Futures.ignore(client.regions().directory().load(Bytes.EMPTY));
   }
 
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
@@ -49,8 +50,8 @@ public final class InlineClient {
   }
 
   /**
-   * Same as {@link #deleteRange(KeyRange, DeleteOptions)}, with a memory limit for reads. If the limit is exceeded,
-   * nothing is deleted.
+   * Same as {@link #deleteRange(KeyRange, DeleteOptions)}, with a memory limit for reads. If the
+   * limit is exceeded, nothing is deleted.
    */
   public CompletableFuture<DeleteResult> deleteRange(
       KeyRange range, DeleteOptions options, AnswerMemory memory) {
@@ -76,8 +77,8 @@ public final class InlineClient {
   }
 
   /**
-   * Same as {@link #txn()}, with a memory limit for reads over several regions. If the limit is exceeded, nothing is
-   * written.
+   * Same as {@link #txn()}, with a memory limit for reads over several regions. If the limit is
+   * exceeded, nothing is written.
    */
   public TxnBuilder<CompletableFuture<TxnResult>> txn(AnswerMemory memory) {
     return new TxnBuilder<>((txn, timeout) -> client

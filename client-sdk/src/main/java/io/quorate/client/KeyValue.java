@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param modRevision revision of the write that created this version
  * @param version number of writes since the key was created; 1 for the first one
  * @param lease id of the attached lease; 0 if none
- * @param ttlMillis time after the write of this version at which the key is deleted; 0 if it has no time to live
+ * @param ttlMillis time after the write of this version at which the key is deleted; 0 if it has no
+ *     time to live
  */
 @Api
 public record KeyValue(
@@ -56,7 +57,9 @@ public record KeyValue(
     return new KeyValue(other, value, createRevision, modRevision, version, lease, ttlMillis);
   }
 
-  /** Returns the options of a put that gives a key the lease or the time to live of this version. */
+  /**
+   * Returns the options of a put that gives a key the lease or the time to live of this version.
+   */
   public PutOptions putOptions() {
     return new PutOptions(lease, false, false, false, Optional.empty(), ttlMillis);
   }

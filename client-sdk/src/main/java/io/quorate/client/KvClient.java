@@ -27,14 +27,16 @@ import java.util.concurrent.Flow;
 import java.util.function.Function;
 
 /**
- * Keys that can be read, written and watched: those of a cluster ({@link QuorateClient}), or those with a prefix ({@link
- * io.quorate.client.typed.PrefixClient}). Blocking and typed forms and the recipes work on any implementation. All reads and writes pass
- * {@link #execute(Operation, RequestOptions)}; to observe or change them, extend {@link ForwardingClient}. A test
- * double implements only the two abstract methods. Thread-safe.
+ * Keys that can be read, written and watched: those of a cluster ({@link QuorateClient}), or those
+ * with a prefix ({@link io.quorate.client.typed.PrefixClient}). Blocking and typed forms and the
+ * recipes work on any implementation. All reads and writes pass {@link #execute(Operation,
+ * RequestOptions)}; to observe or change them, extend {@link ForwardingClient}. A test double
+ * implements only the two abstract methods. Thread-safe.
  *
- * <p>Futures complete on the client's callback threads, unless a request names an executor. They fail with a {@link
- * QuorateException}, whose subclass says whether a write may have been executed. Every request ends by its deadline. Reads are
- * linearizable unless they name a revision or allow stale data. Revisions and lease ids are those of the whole cluster.
+ * <p>Futures complete on the client's callback threads, unless a request names an executor. They
+ * fail with a {@link QuorateException}, whose subclass says whether a write may have been executed.
+ * Every request ends by its deadline. Reads are linearizable unless they name a revision or allow
+ * stale data. Revisions and lease ids are those of the whole cluster.
  */
 @Api
 public interface KvClient {
@@ -52,14 +54,18 @@ public interface KvClient {
   /**
    * Returns the client that owns the connections, threads and settings. It reaches all keys.
    *
-   * @throws UnsupportedOperationException by default, which suits a test double: only leases, compaction, imports and copies need it
+   * @throws UnsupportedOperationException by default, which suits a test double: only leases,
+   *     compaction, imports and copies need it
    */
   default QuorateClient base() {
     throw new UnsupportedOperationException(
         getClass().getName() + " has no cluster behind it; test this call with @WithQuorate");
   }
 
-  /** Returns the prefix that the keys of this client have in {@link #base}; empty for that client itself. */
+  /**
+   * Returns the prefix that the keys of this client have in {@link #base}; empty for that client
+   * itself.
+   */
   default Bytes prefix() {
     return Bytes.EMPTY;
   }
@@ -69,7 +75,10 @@ public interface KvClient {
     return execute(operation, RequestOptions.DEFAULT);
   }
 
-  /** Returns the lease client. It lists only keys of this client. Keep-alives stop when the client is closed. */
+  /**
+   * Returns the lease client. It lists only keys of this client. Keep-alives stop when the client
+   * is closed.
+   */
   default LeaseClient leases() {
     return base().leases().within(prefix());
   }
@@ -100,16 +109,18 @@ public interface KvClient {
   }
 
   /**
-   * Puts any number of keys, divided by region, and returns the greatest revision. Not atomic: if only some keys were
-   * written, it fails with {@link OutcomeUnknownException}. {@link #transact} writes keys atomically.
+   * Puts any number of keys, divided by region, and returns the greatest revision. Not atomic: if
+   * only some keys were written, it fails with {@link OutcomeUnknownException}. {@link #transact}
+   * writes keys atomically.
    */
   default CompletableFuture<Long> putAll(Map<Bytes, Bytes> values, PutOptions options) {
     return execute(new Operation.PutAll(values, options));
   }
 
   /**
-   * Adds to the decimal number at a key, and returns the sum. A missing key counts as 0. Concurrent calls never
-   * conflict. Refused with {@code NOT_A_NUMBER} for any other value, and if the sum needs more than 64 bits.
+   * Adds to the decimal number at a key, and returns the sum. A missing key counts as 0. Concurrent
+   * calls never conflict. Refused with {@code NOT_A_NUMBER} for any other value, and if the sum
+   * needs more than 64 bits.
    */
   default CompletableFuture<NumberResult> add(Bytes key, long delta) {
     return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.ADD, delta)));
@@ -121,17 +132,25 @@ public interface KvClient {
         new Operation.TimedUpdate(key, new NumberChange(NumberChange.Kind.ADD, delta), options));
   }
 
-  /** Lowers the number at a key to at most the given one, like {@link #add}. A missing key receives it. */
+  /**
+   * Lowers the number at a key to at most the given one, like {@link #add}. A missing key receives
+   * it.
+   */
   default CompletableFuture<NumberResult> min(Bytes key, long number) {
     return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.MIN, number)));
   }
 
-  /** Raises the number at a key to at least the given one, like {@link #add}. A missing key receives it. */
+  /**
+   * Raises the number at a key to at least the given one, like {@link #add}. A missing key receives
+   * it.
+   */
   default CompletableFuture<NumberResult> max(Bytes key, long number) {
     return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.MAX, number)));
   }
 
-  /** Puts a new key: the prefix followed by the revision of this write, see {@link SequentialKeys}. */
+  /**
+   * Puts a new key: the prefix followed by the revision of this write, see {@link SequentialKeys}.
+   */
   default CompletableFuture<AppendResult> append(Bytes prefix, Bytes value) {
     return execute(new TxnOp.Append(prefix, value, 0));
   }
@@ -142,7 +161,10 @@ public interface KvClient {
         new TxnOp.Append(prefix, value, PutOptions.DEFAULT.withTtl(ttl).ttlMillis()));
   }
 
-  /** Returns the newest version of a key. This is the cheapest read, since it needs no revision from PD. */
+  /**
+   * Returns the newest version of a key. This is the cheapest read, since it needs no revision from
+   * PD.
+   */
   default CompletableFuture<Optional<KeyValue>> get(Bytes key) {
     return execute(new Operation.Get(key));
   }
@@ -153,8 +175,8 @@ public interface KvClient {
   }
 
   /**
-   * Returns the time until a key may be deleted; empty if it does not exist or has no time to live. For a key under a lease, use
-   * {@link LeaseClient#timeToLive}.
+   * Returns the time until a key may be deleted; empty if it does not exist or has no time to live.
+   * For a key under a lease, use {@link LeaseClient#timeToLive}.
    */
   default CompletableFuture<Optional<Duration>> timeToLive(Bytes key) {
     return execute(new Operation.TimeToLive(key));
@@ -171,7 +193,8 @@ public interface KvClient {
   }
 
   /**
-   * Deletes the keys of a range at one revision. The range may have any size, unless the deleted keys are requested.
+   * Deletes the keys of a range at one revision. The range may have any size, unless the deleted
+   * keys are requested.
    */
   default CompletableFuture<DeleteResult> deleteRange(KeyRange range, DeleteOptions options) {
     return execute(new TxnOp.Delete(range, options));
@@ -203,7 +226,8 @@ public interface KvClient {
   }
 
   /**
-   * Returns a snapshot of this client at the current revision. It is readable until that revision is compacted.
+   * Returns a snapshot of this client at the current revision. It is readable until that revision
+   * is compacted.
    */
   default CompletableFuture<Snapshot> snapshot() {
     return CallResults.map(execute(new Operation.Revision()), this::snapshotAt);
@@ -220,17 +244,17 @@ public interface KvClient {
   }
 
   /**
-   * Watches all changes in a range, over any number of regions, in revision order. Each change is delivered exactly
-   * once, also during failovers, splits and merges. The watch continues until it is closed. If it ends earlier, the
-   * listener receives the reason.
+   * Watches all changes in a range, over any number of regions, in revision order. Each change is
+   * delivered exactly once, also during failovers, splits and merges. The watch continues until it
+   * is closed. If it ends earlier, the listener receives the reason.
    */
   default Watch watch(KeyRange range, WatchOptions options, WatchListener listener) {
     return watch(range, options, listener, Long.MAX_VALUE).watch();
   }
 
   /**
-   * Same as {@link #watch(KeyRange, WatchOptions, WatchListener)}, as a reactive stream. Each subscriber has its own
-   * watch and its own pace.
+   * Same as {@link #watch(KeyRange, WatchOptions, WatchListener)}, as a reactive stream. Each
+   * subscriber has its own watch and its own pace.
    */
   default Flow.Publisher<WatchUpdate> watch(KeyRange range, WatchOptions options) {
     return new WatchPublisher((listener, demand) -> watch(range, options, listener, demand));
@@ -254,11 +278,13 @@ public interface KvClient {
   }
 
   /**
-   * Runs a function as a transaction. The function reads the state at one revision, and its writes are committed if
-   * nothing that it read has changed since: the transaction is atomic and serializable. After a conflict the function
-   * runs again. If it fails, nothing is written and the future fails with the same exception.
+   * Runs a function as a transaction. The function reads the state at one revision, and its writes
+   * are committed if nothing that it read has changed since: the transaction is atomic and
+   * serializable. After a conflict the function runs again. If it fails, nothing is written and the
+   * future fails with the same exception.
    *
-   * @param body runs on the callback threads, possibly several times; its other side effects must be repeatable
+   * @param body runs on the callback threads, possibly several times; its other side effects must
+   *     be repeatable
    * @param timeout of all attempts together
    */
   default <T> CompletableFuture<Committed<T>> transact(

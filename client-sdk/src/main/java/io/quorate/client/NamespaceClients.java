@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 
 /**
- * The clients by which a server reaches the namespaces, each opened at its first use. They are closed with their parent.
- * Thread-safe.
+ * The clients by which a server reaches the namespaces, each opened at its first use. They are
+ * closed with their parent. Thread-safe.
  *
  * @hidden
  */

@@ -21,8 +21,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates, changes and drops namespaces, which needs root of {@code default}. Thread-safe. Refused requests fail with {@link
- * PlacementException} of code {@code INVALID}.
+ * Creates, changes and drops namespaces, which needs root of {@code default}. Thread-safe. Refused
+ * requests fail with {@link PlacementException} of code {@code INVALID}.
  */
 @Api
 public final class Namespaces {
@@ -43,12 +43,18 @@ public final class Namespaces {
     return create(name, NamespaceSettings.getDefaultInstance());
   }
 
-  /** Creates an empty namespace. The first one is refused while a key begins with nine bytes {@code ff}. */
+  /**
+   * Creates an empty namespace. The first one is refused while a key begins with nine bytes
+   * {@code ff}.
+   */
   public CompletableFuture<Void> create(String name, NamespaceSettings settings) {
     return create(of(name).setCreate(settings));
   }
 
-  /** Creates an empty namespace that requires authentication from the start. The cluster must have a key. */
+  /**
+   * Creates an empty namespace that requires authentication from the start. The cluster must have a
+   * key.
+   */
   public CompletableFuture<Void> create(
       String name, NamespaceSettings settings, NamespaceRoot root) {
     return create(of(name).setCreate(settings).setRoot(root));
@@ -70,12 +76,18 @@ public final class Namespaces {
         });
   }
 
-  /** Changes the settings that are present. Of {@code default}, only the quotas for its data can be set. */
+  /**
+   * Changes the settings that are present. Of {@code default}, only the quotas for its data can be
+   * set.
+   */
   public CompletableFuture<Void> set(String name, NamespaceSettings settings) {
     return change(of(name).setSet(settings));
   }
 
-  /** Refuses the users of a namespace, and ends their streams within a second. Its data stays, and the operator still reaches it. */
+  /**
+   * Refuses the users of a namespace, and ends their streams within a second. Its data stays, and
+   * the operator still reaches it.
+   */
   public CompletableFuture<Void> suspend(String name) {
     return set(name, NamespaceSettings.newBuilder().setSuspended(true).build());
   }
@@ -85,7 +97,10 @@ public final class Namespaces {
     return set(name, NamespaceSettings.newBuilder().setSuspended(false).build());
   }
 
-  /** Renames a namespace. Its port, tokens and streams continue. Logins and certificates need the new name. */
+  /**
+   * Renames a namespace. Its port, tokens and streams continue. Logins and certificates need the
+   * new name.
+   */
   public CompletableFuture<Void> rename(String name, String to) {
     return change(of(name).setRename(to));
   }
@@ -96,8 +111,8 @@ public final class Namespaces {
   }
 
   /**
-   * Drops a namespace, and gives its name and settings to another one in the same step. That one is compacted, so that etcd's
-   * clients list again. Clients of this SDK must be opened again.
+   * Drops a namespace, and gives its name and settings to another one in the same step. That one is
+   * compacted, so that etcd's clients list again. Clients of this SDK must be opened again.
    */
   public CompletableFuture<Void> replace(String name, String by) {
     return change(of(name).setReplaceBy(by))

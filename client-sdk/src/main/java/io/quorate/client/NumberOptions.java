@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a change of a number. Start from {@link #DEFAULT}, with which a time to live starts again. Immutable. */
+/**
+ * Options of a change of a number. Start from {@link #DEFAULT}, with which a time to live starts
+ * again. Immutable.
+ */
 @Api
 public final class NumberOptions {
   public static final NumberOptions DEFAULT = new NumberOptions(false, 0);

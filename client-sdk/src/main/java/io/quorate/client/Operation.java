@@ -16,11 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A request that a {@link KvClient} executes. The operations that can also be part of a transaction are in {@link TxnOp}.
- * Immutable.
+ * A request that a {@link KvClient} executes. The operations that can also be part of a transaction
+ * are in {@link TxnOp}. Immutable.
  *
- * <p>Although the type is sealed, later releases may add operations. A switch over it needs a default, and a wrapper must pass on the
- * operations that it does not know.
+ * <p>Although the type is sealed, later releases may add operations. A switch over it needs a
+ * default, and a wrapper must pass on the operations that it does not know.
  *
  * @param <R> type of the result
  */
@@ -114,8 +114,9 @@ public sealed interface Operation<R> extends OperationProperties
   }
 
   /**
-   * Reads the first keys of a range in key order, as many as one response holds. The result is empty only if the range is, and
-   * has no count. {@link RangeResult#more} says whether further keys may follow.
+   * Reads the first keys of a range in key order, as many as one response holds. The result is
+   * empty only if the range is, and has no count. {@link RangeResult#more} says whether further
+   * keys may follow.
    */
   record Page(KeyRange range, RangeOptions options) implements Operation<RangeResult> {
     public Page {

@@ -2,7 +2,10 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 
-/** The kinds of {@link Operation}. Later releases may add kinds, so a switch over them needs a default. */
+/**
+ * The kinds of {@link Operation}. Later releases may add kinds, so a switch over them needs a
+ * default.
+ */
 @Api
 public enum OperationKind {
   /** {@link Operation.Get} */

@@ -8,7 +8,10 @@ import java.util.List;
 public sealed interface OperationProperties permits Operation, TxnOp {
   OperationKind kind();
 
-  /** Returns the keys that the operation may use, in all branches. Empty for a function, whose keys are not known in advance. */
+  /**
+   * Returns the keys that the operation may use, in all branches. Empty for a function, whose keys
+   * are not known in advance.
+   */
   List<Access> accesses();
 
   /** Returns whether the operation can write. */

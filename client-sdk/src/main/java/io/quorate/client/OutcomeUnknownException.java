@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write was sent and its response was lost: the write may have been executed, or may still be. The client does not
- * retry it any more. Read the keys to find out. For a transaction over several regions, request its status.
+ * A write was sent and its response was lost: the write may have been executed, or may still be.
+ * The client does not retry it any more. Read the keys to find out. For a transaction over several
+ * regions, request its status.
  */
 @Api
 public final class OutcomeUnknownException extends QuorateException {
@@ -35,7 +36,8 @@ public final class OutcomeUnknownException extends QuorateException {
   }
 
   /**
-   * Returns the id of a transaction over several regions. {@link QuorateClient#transactionStatus} returns its outcome.
+   * Returns the id of a transaction over several regions. {@link QuorateClient#transactionStatus}
+   * returns its outcome.
    */
   public Optional<TransactionId> transaction() {
     return Optional.ofNullable(transaction);

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads a range page by page in key order, all pages at one revision, over any number of regions. Holds one page at a
- * time. Not thread-safe: request the next page only after the previous one has arrived.
+ * Reads a range page by page in key order, all pages at one revision, over any number of regions.
+ * Holds one page at a time. Not thread-safe: request the next page only after the previous one has
+ * arrived.
  */
 @Api
 public final class PageReader {

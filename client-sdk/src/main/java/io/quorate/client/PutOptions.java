@@ -10,12 +10,13 @@ import java.util.Optional;
  *
  * @param lease id of the lease to attach; 0 detaches the current one
  * @param previous whether to return the replaced version
- * @param ignoreValue whether to keep the current value; the key must exist and the given value must be empty
- * @param ignoreLease whether to keep the current lease or time to live; {@code lease} must be 0, and without {@code ttlMillis} the key
- *     must exist
+ * @param ignoreValue whether to keep the current value; the key must exist and the given value must
+ *     be empty
+ * @param ignoreLease whether to keep the current lease or time to live; {@code lease} must be 0,
+ *     and without {@code ttlMillis} the key must exist
  * @param timeout of the whole request; absent: the client's request timeout
- * @param ttlMillis time to live of the key; 0 removes the current one. With {@code ignoreLease} it applies only to a new key, and
- *     {@link Long#MAX_VALUE} lets that key live for ever
+ * @param ttlMillis time to live of the key; 0 removes the current one. With {@code ignoreLease} it
+ *     applies only to a new key, and {@link Long#MAX_VALUE} lets that key live for ever
  */
 @Api
 public record PutOptions(
@@ -40,8 +41,8 @@ public record PutOptions(
   }
 
   /**
-   * Returns options with which the key is deleted after this time, unless it is written again. A key has either a lease
-   * or a time to live.
+   * Returns options with which the key is deleted after this time, unless it is written again. A
+   * key has either a lease or a time to live.
    *
    * @param ttl positive and at most 100 years; rounded up to milliseconds
    */
@@ -61,7 +62,10 @@ public record PutOptions(
         ttl.plusNanos(999_999).toMillis());
   }
 
-  /** Returns options with which a key that exists keeps its lease, its deadline, or that it has neither. Needs feature level 8. */
+  /**
+   * Returns options with which a key that exists keeps its lease, its deadline, or that it has
+   * neither. Needs feature level 8.
+   */
   public PutOptions keepingDeadline() {
     return new PutOptions(
         lease, previous, ignoreValue, true, timeout, ttlMillis == 0 ? FOR_EVER : ttlMillis);
@@ -72,7 +76,9 @@ public record PutOptions(
     return withTtl(ttl).keepingDeadline();
   }
 
-  /** Returns whether a key that exists keeps its lease or deadline, and any other key is created. */
+  /**
+   * Returns whether a key that exists keeps its lease or deadline, and any other key is created.
+   */
   public boolean keepDeadline() {
     return ignoreLease && ttlMillis != 0;
   }

@@ -30,6 +30,7 @@ import io.quorate.client.watch.WatchClient;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.NamespaceKeys;
@@ -46,10 +47,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client of a Quorate cluster. It presents one keyspace and routes each request to the regions that hold the keys. One
- * instance serves a whole process. Thread-safe. Its threads are daemons and end with {@link #close}.
- * <p>The client retries reads until the deadline. It retries a write only if the write was certainly not executed, or with an
- * idempotency key.
+ * Client of a Quorate cluster. It presents one keyspace and routes each request to the regions that
+ * hold the keys. One instance serves a whole process. Thread-safe. Its threads are daemons and end
+ * with {@link #close}.
+ *
+ * <p>The client retries reads until the deadline. It retries a write only if the write was
+ * certainly not executed, or with an idempotency key.
  */
 @Api
 public final class QuorateClient implements KvClient, AutoCloseable {
@@ -124,8 +127,8 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   /**
-   * Creates a client with default settings. Does not wait for a connection: if no placement driver is reachable, the
-   * first request fails.
+   * Creates a client with default settings. Does not wait for a connection: if no placement driver
+   * is reachable, the first request fails.
    *
    * @param placementAddresses {@code host:port,host:port} of some or all placement drivers
    */
@@ -161,14 +164,14 @@ public final class QuorateClient implements KvClient, AutoCloseable {
 
   /** Connects to the placement drivers before the first request needs them. */
   private QuorateClient connecting() {
-    var unused = placement.members();
+    Futures.ignore(placement.members());
     return this;
   }
 
   /**
-   * Opens a client of a namespace, with the credentials and the threads of this one. It is closed with this one at the
-   * latest. Blocks until the placement driver has found the namespace. The user must be root of {@code default}, or a user of
-   * the namespace, named {@code NAMESPACE/USER}.
+   * Opens a client of a namespace, with the credentials and the threads of this one. It is closed
+   * with this one at the latest. Blocks until the placement driver has found the namespace. The
+   * user must be root of {@code default}, or a user of the namespace, named {@code NAMESPACE/USER}.
    *
    * @throws io.quorate.client.placement.PlacementException if the user has no such namespace
    */
@@ -208,14 +211,17 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   /**
-   * Returns the executor of callbacks. It uses the context class loader of the thread that created this client, and
-   * rejects no task.
+   * Returns the executor of callbacks. It uses the context class loader of the thread that created
+   * this client, and rejects no task.
    */
   public Executor callbackExecutor() {
     return callbacks;
   }
 
-  /** Returns whether {@link #close} was called. Every later request fails with {@link ClientClosedException}. */
+  /**
+   * Returns whether {@link #close} was called. Every later request fails with
+   * {@link ClientClosedException}.
+   */
   public boolean isClosed() {
     return closed.get();
   }
@@ -231,19 +237,20 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   /**
-   * Compacts the history. When the future completes, every store refuses reads and watches below the revision. Versions
-   * that only such reads could return are removed later. The version of each key at the revision is kept.
+   * Compacts the history. When the future completes, every store refuses reads and watches below
+   * the revision. Versions that only such reads could return are removed later. The version of each
+   * key at the revision is kept.
    *
-   * @param revision above the compacted one, otherwise {@code COMPACTED}; not above the newest one, otherwise {@code
-   *     FUTURE_REVISION}
+   * @param revision above the compacted one, otherwise {@code COMPACTED}; not above the newest one,
+   *     otherwise {@code FUTURE_REVISION}
    */
   public CompletableFuture<Void> compact(long revision) {
     return callbacks.publish(compactDirect(revision));
   }
 
   /**
-   * Same as {@link #compact(long)}, but also waits until the versions are removed on all stores that are up, or until
-   * {@code timeout} has passed.
+   * Same as {@link #compact(long)}, but also waits until the versions are removed on all stores
+   * that are up, or until {@code timeout} has passed.
    */
   public CompletableFuture<Void> compactAndRemove(long revision, Duration timeout) {
     return callbacks.publish(compactDirect(revision)
@@ -253,8 +260,9 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   /**
-   * Restores keys from a backup with their original revisions and versions. Their revisions must be below every
-   * revision that PD will assign, and the keys must be new or already restored with the same content. Safe to retry.
+   * Restores keys from a backup with their original revisions and versions. Their revisions must be
+   * below every revision that PD will assign, and the keys must be new or already restored with the
+   * same content. Safe to retry.
    *
    * @param kvs in key order
    */
@@ -263,10 +271,11 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   /**
-   * Copies changes of another cluster with their original revisions and versions. Of each key, the version with the
-   * greatest mod revision remains the newest, so changes and pages of current keys may arrive in any order; the changes
-   * of one key must be in their order. Creates no watch events. Safe to retry. Needs feature level 3. All revisions must
-   * be below every revision that PD will assign, and the GC safe point must be below them.
+   * Copies changes of another cluster with their original revisions and versions. Of each key, the
+   * version with the greatest mod revision remains the newest, so changes and pages of current keys
+   * may arrive in any order; the changes of one key must be in their order. Creates no watch
+   * events. Safe to retry. Needs feature level 3. All revisions must be below every revision that
+   * PD will assign, and the GC safe point must be below them.
    */
   public CompletableFuture<Void> copyChanges(List<CopiedChange> changes) {
     return callbacks.publish(new Restoring(regions).copy(changes).thenAccept(done -> {}));
@@ -309,16 +318,17 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   /**
-   * Returns the outcome of a transaction that failed with {@link OutcomeUnknownException}. This rolls back a
-   * transaction that is not committed and whose locks have expired.
+   * Returns the outcome of a transaction that failed with {@link OutcomeUnknownException}. This
+   * rolls back a transaction that is not committed and whose locks have expired.
    */
   public CompletableFuture<TransactionStatus> transactionStatus(TransactionId id) {
     return callbacks.publish(transactions.status(id, regions.deadlineNanos(Optional.empty())));
   }
 
   /**
-   * Closes all connections and ends all threads. Pending requests fail with {@link ClientClosedException}, and writes
-   * that were already sent with {@link OutcomeUnknownException}.
+   * Closes all connections and ends all threads. Pending requests fail with
+   * {@link ClientClosedException}, and writes that were already sent with
+   * {@link OutcomeUnknownException}.
    */
   @Override
   public void close() {

@@ -7,9 +7,10 @@ import io.quorate.proto.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request failed. The subclass says what is known: after {@link RefusedException} and {@link UnavailableException}
- * nothing was written, after {@link OutcomeUnknownException} the write may have been executed, and {@link
- * ClientClosedException} means that the client was closed before the request was sent.
+ * A request failed. The subclass says what is known: after {@link RefusedException} and
+ * {@link UnavailableException} nothing was written, after {@link OutcomeUnknownException} the write
+ * may have been executed, and {@link ClientClosedException} means that the client was closed before
+ * the request was sent.
  */
 @Api
 public abstract sealed class QuorateException extends RuntimeException
@@ -49,7 +50,9 @@ public abstract sealed class QuorateException extends RuntimeException
         denied ? RefusalCode.PERMISSION_DENIED : RefusalCode.INVALID_ARGUMENT, message);
   }
 
-  /** Returns a copy with the stack trace of the calling thread, to throw after waiting for a future. */
+  /**
+   * Returns a copy with the stack trace of the calling thread, to throw after waiting for a future.
+   */
   public final QuorateException rethrown() {
     return copy();
   }

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
  * @param count whether to count all keys of the range
  * @param filter filter by revisions; does not affect the count
  * @param timeout of the whole request; absent: the client's request timeout
- * @param belowCompacted whether to read at a compacted revision while its versions still exist; for owners of GC
- *     barriers
- * @param stale whether any replica may serve the read; the result is then a past state, the same over all regions, at
- *     most one or two seconds old while the replicas receive messages from their leaders; the result contains its
- *     revision
+ * @param belowCompacted whether to read at a compacted revision while its versions still exist; for
+ *     owners of GC barriers
+ * @param stale whether any replica may serve the read; the result is then a past state, the same
+ *     over all regions, at most one or two seconds old while the replicas receive messages from
+ *     their leaders; the result contains its revision
  */
 @Api
 public record RangeOptions(
@@ -100,14 +100,17 @@ public record RangeOptions(
     return with(builder -> builder.timeout = Optional.of(whole));
   }
 
-  /** Allows reads below the compacted revision while the versions still exist. For owners of GC barriers. */
+  /**
+   * Allows reads below the compacted revision while the versions still exist. For owners of GC
+   * barriers.
+   */
   public RangeOptions withBelowCompacted() {
     return with(builder -> builder.belowCompacted = true);
   }
 
   /**
-   * Allows any replica to serve the read. Such reads scale with the number of replicas, and need no leader if the
-   * revision is old enough.
+   * Allows any replica to serve the read. Such reads scale with the number of replicas, and need no
+   * leader if the revision is old enough.
    */
   public RangeOptions withStale() {
     return with(builder -> builder.stale = true);

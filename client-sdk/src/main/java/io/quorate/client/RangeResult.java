@@ -9,7 +9,8 @@ import java.util.List;
  * @param revision revision of the state: all writes up to it are included, and no later ones
  * @param kvs in the requested order
  * @param more whether the limit or the page size truncated the result
- * @param count number of keys in the whole range, independent of limit and filters; 0 if it was not requested
+ * @param count number of keys in the whole range, independent of limit and filters; 0 if it was not
+ *     requested
  */
 @Api
 public record RangeResult(long revision, List<KeyValue> kvs, boolean more, long count)

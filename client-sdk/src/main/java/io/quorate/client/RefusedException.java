@@ -4,7 +4,10 @@ import io.quorate.api.Api;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 
-/** The request was rejected because of the data or a limit. Nothing was written, and a retry will fail again. */
+/**
+ * The request was rejected because of the data or a limit. Nothing was written, and a retry will
+ * fail again.
+ */
 @Api
 public final class RefusedException extends QuorateException {
   private final transient Refusal refusal;
@@ -55,8 +58,9 @@ public final class RefusedException extends QuorateException {
   }
 
   /**
-   * Returns whether the request was refused only because it concerns too many keys, or because its response would be too large. It
-   * may succeed in parts. Stores of earlier releases do not say this; every {@code INVALID_ARGUMENT} from them counts.
+   * Returns whether the request was refused only because it concerns too many keys, or because its
+   * response would be too large. It may succeed in parts. Stores of earlier releases do not say
+   * this; every {@code INVALID_ARGUMENT} from them counts.
    */
   public boolean isTooLarge() {
     return code() == RefusalCode.INVALID_ARGUMENT

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** How one operation is executed. Start from {@link #DEFAULT} and change what is needed. Immutable. */
+/**
+ * How one operation is executed. Start from {@link #DEFAULT} and change what is needed. Immutable.
+ */
 @Api
 public final class RequestOptions {
   public static final RequestOptions DEFAULT =
@@ -26,7 +28,10 @@ public final class RequestOptions {
     this.executor = executor;
   }
 
-  /** Sets the timeout of all attempts together. A timeout in the operation's own options has precedence. */
+  /**
+   * Sets the timeout of all attempts together. A timeout in the operation's own options has
+   * precedence.
+   */
   public RequestOptions withTimeout(Duration whole) {
     return new RequestOptions(Optional.of(whole), executor, priority);
   }
@@ -36,8 +41,8 @@ public final class RequestOptions {
   }
 
   /**
-   * Sets the executor that completes the future, and that runs the function of a transaction. With {@code Runnable::run} that
-   * is an I/O thread, which must never block.
+   * Sets the executor that completes the future, and that runs the function of a transaction. With
+   * {@code Runnable::run} that is an I/O thread, which must never block.
    */
   public RequestOptions withExecutor(Executor callbacks) {
     return new RequestOptions(timeout, Optional.of(callbacks), priority);

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A keyspace at one revision. Holds no resources and needs no closing. It is readable until that revision is
- * compacted; after that, reads fail with {@code COMPACTED}. Thread-safe.
+ * A keyspace at one revision. Holds no resources and needs no closing. It is readable until that
+ * revision is compacted; after that, reads fail with {@code COMPACTED}. Thread-safe.
  */
 @Api
 public final class Snapshot {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A transaction as in etcd: if all compares hold, one list of operations is executed, otherwise the other one. The
- * whole transaction is atomic and has one revision.
+ * A transaction as in etcd: if all compares hold, one list of operations is executed, otherwise the
+ * other one. The whole transaction is atomic and has one revision.
  *
  * @param compares conditions; an empty list always holds
  * @param success operations to execute if all conditions hold
@@ -27,7 +27,10 @@ public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failu
     return branches().anyMatch(TxnOp::writes);
   }
 
-  /** Returns the operations of all branches at any depth, without the nested transactions themselves. */
+  /**
+   * Returns the operations of all branches at any depth, without the nested transactions
+   * themselves.
+   */
   public Stream<TxnOp> operations() {
     return branches()
         .flatMap(

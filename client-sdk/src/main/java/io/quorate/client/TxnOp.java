@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One operation in a branch of a transaction. Each is also an {@link Operation}, which can be executed alone. */
+/**
+ * One operation in a branch of a transaction. Each is also an {@link Operation}, which can be
+ * executed alone.
+ */
 @Api
 public sealed interface TxnOp extends OperationProperties {
   static TxnOp put(Bytes key, Bytes value) {
@@ -36,7 +39,9 @@ public sealed interface TxnOp extends OperationProperties {
     return new Update(key, new NumberChange(NumberChange.Kind.MAX, number));
   }
 
-  /** Puts a sequential key, see {@link KvClient#append}. A transaction executes at most one append. */
+  /**
+   * Puts a sequential key, see {@link KvClient#append}. A transaction executes at most one append.
+   */
   static TxnOp append(Bytes prefix, Bytes value) {
     return new Append(prefix, value, 0);
   }
@@ -143,7 +148,8 @@ public sealed interface TxnOp extends OperationProperties {
   }
 
   /**
-   * Puts a sequential key. Later operations of the transaction do not see it, since it is known only with the commit.
+   * Puts a sequential key. Later operations of the transaction do not see it, since it is known
+   * only with the commit.
    *
    * @param ttlMillis time to live; 0 for none
    */

@@ -2,7 +2,9 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 
-/** The request was not executed before its deadline, and certainly never will be. It can be retried. */
+/**
+ * The request was not executed before its deadline, and certainly never will be. It can be retried.
+ */
 @Api
 public final class UnavailableException extends QuorateException {
   private final boolean busy;
@@ -31,7 +33,9 @@ public final class UnavailableException extends QuorateException {
     this.busy = original.busy;
   }
 
-  /** Returns whether the request failed because of overload. Send fewer requests at the same time. */
+  /**
+   * Returns whether the request failed because of overload. Send fewer requests at the same time.
+   */
   public boolean isBusy() {
     return busy;
   }

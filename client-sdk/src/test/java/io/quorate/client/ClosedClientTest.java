@@ -36,7 +36,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that each call on a closed client and each call that runs during the close fails with the right exception. */
+/**
+ * Checks that each call on a closed client and each call that runs during the close fails with the
+ * right exception.
+ */
 class ClosedClientTest {
   private static final Bytes KEY = Bytes.utf8("a");
   private static final KeyRange RANGE = KeyRange.prefix(KEY);

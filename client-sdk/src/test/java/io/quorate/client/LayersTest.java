@@ -19,9 +19,9 @@ import java.util.Set;
     importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
   /**
-   * Assigns each class to its package, except that the packages of the public entry points are one slice: their signatures refer to
-   * each other, such as {@code QuorateClient.watch} to {@code WatchOptions} and {@code WatchEvent} to {@code KeyValue}, and programs
-   * depend on them.
+   * Assigns each class to its package, except that the packages of the public entry points are one
+   * slice: their signatures refer to each other, such as {@code QuorateClient.watch} to
+   * {@code WatchOptions} and {@code WatchEvent} to {@code KeyValue}, and programs depend on them.
    */
   private static final SliceAssignment PACKAGES = new SliceAssignment() {
     private static final Set<String> ENTRY_POINTS = Set.of(

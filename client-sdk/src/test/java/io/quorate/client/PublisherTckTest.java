@@ -19,7 +19,10 @@ import org.reactivestreams.tck.TestEnvironment;
 import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.SkipException;
 
-/** Runs the Reactive Streams TCK on both publishers. Its tests are written for TestNG; here JUnit calls them. */
+/**
+ * Runs the Reactive Streams TCK on both publishers. Its tests are written for TestNG; here JUnit
+ * calls them.
+ */
 final class PublisherTckTest {
   private static final int ELEMENTS_MAX = 20;
 
@@ -56,7 +59,9 @@ final class PublisherTckTest {
         closed.stream(KeyRange.ALL, RangeOptions.DEFAULT));
   }
 
-  /** A watch never completes. Its updates come from the real delivery of a watch, without a cluster. */
+  /**
+   * A watch never completes. Its updates come from the real delivery of a watch, without a cluster.
+   */
   @TestFactory
   Stream<DynamicTest> updatesOfAWatch() {
     return tests(

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the client with fake stores and a fake PD, which can move regions, fail and stop responding. */
+/**
+ * Tests the client with fake stores and a fake PD, which can move regions, fail and stop
+ * responding.
+ */
 class QuorateClientTest {
   private static final Duration SHORT = Duration.ofMillis(800);
 

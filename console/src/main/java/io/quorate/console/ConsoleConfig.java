@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * What a console serves, and where.
  *
- * @param listen address of the page; another than loopback needs TLS, and then every user must log in
+ * @param listen address of the page; another than loopback needs TLS, and then every user must log
+ *     in
  * @param tls certificate and key of the page; absent: plain text
  * @param cluster how the cluster is reached, without credentials: users bring their own
  */
@@ -30,7 +31,10 @@ public record ConsoleConfig(
     return new ConsoleConfig(listen, Optional.empty(), cluster);
   }
 
-  /** Whether only this machine reaches it. If not, all users must log in, also while the cluster has no authentication. */
+  /**
+   * Whether only this machine reaches it. If not, all users must log in, also while the cluster has
+   * no authentication.
+   */
   boolean isLocal() {
     return isLoopback(listen);
   }

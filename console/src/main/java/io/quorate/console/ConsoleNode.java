@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 
-/** One running console: a web server and its clients of the cluster. It stores nothing. Thread-safe. */
+/**
+ * One running console: a web server and its clients of the cluster. It stores nothing. Thread-safe.
+ */
 public final class ConsoleNode implements AutoCloseable {
   /** A working day; then users log in again. */
   private static final Duration SESSION = Duration.ofHours(12);

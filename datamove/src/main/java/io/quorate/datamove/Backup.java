@@ -6,8 +6,10 @@ import io.quorate.datamove.backup.BackupLoop;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.ProgressListener;
 
-/** Writes all keys as of one revision, with leases, users and roles. The backup of a prefix view has its keys without the prefix, their
- * leases, and no users. Not thread-safe. */
+/**
+ * Writes all keys as of one revision, with leases, users and roles. The backup of a prefix view has
+ * its keys without the prefix, their leases, and no users. Not thread-safe.
+ */
 public final class Backup {
   private final KvClient client;
   private final FileStorage target;
@@ -50,7 +52,10 @@ public final class Backup {
    */
   public record Result(long revision, long keys, long leases, long bytes, int files) {}
 
-  /** Runs the backup. If it throws {@link BackupException} or an exception of the client, there is no valid backup. */
+  /**
+   * Runs the backup. If it throws {@link BackupException} or an exception of the client, there is
+   * no valid backup.
+   */
   public Result run() {
     BackupLoop.Taken taken =
         new BackupLoop(client, target, parallel, bytesPerSecond, listener).run();

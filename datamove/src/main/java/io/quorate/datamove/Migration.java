@@ -7,7 +7,10 @@ import io.quorate.datamove.migrate.MigrationLoop;
 import io.quorate.datamove.transfer.ProgressListener;
 import java.time.Duration;
 
-/** Copies a running etcd cluster into a new cluster with its revisions, and follows its changes. Not thread-safe. */
+/**
+ * Copies a running etcd cluster into a new cluster with its revisions, and follows its changes. Not
+ * thread-safe.
+ */
 public final class Migration {
   private final EtcdClient source;
   private final QuorateClient target;
@@ -52,7 +55,10 @@ public final class Migration {
     return this;
   }
 
-  /** Sets whether to leave out users and roles, and to accept a target without authentication. Default: false. */
+  /**
+   * Sets whether to leave out users and roles, and to accept a target without authentication.
+   * Default: false.
+   */
   public Migration withoutAuth(boolean withoutAuth) {
     this.withoutAuth = withoutAuth;
     return this;
@@ -65,7 +71,8 @@ public final class Migration {
   }
 
   /**
-   * Runs until the new cluster is open, the thread is interrupted, or the migration cannot continue.
+   * Runs until the new cluster is open, the thread is interrupted, or the migration cannot
+   * continue.
    *
    * @return the last revision of etcd
    */

@@ -11,7 +11,10 @@ import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Keeps a copy of keys in another cluster, where they get new revisions. Used once. Not thread-safe. */
+/**
+ * Keeps a copy of keys in another cluster, where they get new revisions. Used once. Not
+ * thread-safe.
+ */
 public final class Mirror {
   private final KvClient source;
   private final MirrorTarget target;
@@ -30,7 +33,10 @@ public final class Mirror {
     this.target = target;
   }
 
-  /** Prepares a mirror of all keys into a Quorate cluster or a prefix view. Its checkpoint is outside of the view. */
+  /**
+   * Prepares a mirror of all keys into a Quorate cluster or a prefix view. Its checkpoint is
+   * outside of the view.
+   */
   public static Mirror of(KvClient source, KvClient target) {
     return new Mirror(source, new ClusterTarget(target.base()), target.prefix());
   }
@@ -52,7 +58,10 @@ public final class Mirror {
     return this;
   }
 
-  /** Sets whether to accept a target without authentication although the source requires it. Default: false. */
+  /**
+   * Sets whether to accept a target without authentication although the source requires it.
+   * Default: false.
+   */
   public Mirror withoutAuth(boolean withoutAuth) {
     this.withoutAuth = withoutAuth;
     return this;
@@ -71,13 +80,18 @@ public final class Mirror {
     return this;
   }
 
-  /** Omits the first copy: the target has the same keys already, as of this revision of the source. */
+  /**
+   * Omits the first copy: the target has the same keys already, as of this revision of the source.
+   */
   public Mirror fromRevision(long revision) {
     this.equalAt = Optional.of(revision);
     return this;
   }
 
-  /** Runs until the thread is interrupted, or the mirror cannot continue. A later mirror with the same name continues. */
+  /**
+   * Runs until the thread is interrupted, or the mirror cannot continue. A later mirror with the
+   * same name continues.
+   */
   public void run() throws InterruptedException {
     new MirrorLoop(
             source.base(),

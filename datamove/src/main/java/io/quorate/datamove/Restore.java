@@ -48,19 +48,27 @@ public final class Restore {
     return this;
   }
 
-  /** Sets whether to continue an interrupted restore; otherwise the target must have no keys. Default: false. */
+  /**
+   * Sets whether to continue an interrupted restore; otherwise the target must have no keys.
+   * Default: false.
+   */
   public Restore resume(boolean resume) {
     this.resume = resume;
     return this;
   }
 
-  /** Skips revisions after the backup's, so that no revision of the lost cluster recurs. Default: 0. */
+  /**
+   * Skips revisions after the backup's, so that no revision of the lost cluster recurs. Default: 0.
+   */
   public Restore bumpRevision(long bumpRevision) {
     this.bumpRevision = bumpRevision;
     return this;
   }
 
-  /** Sets whether to leave out users and roles, and to accept a target without authentication. Default: false. */
+  /**
+   * Sets whether to leave out users and roles, and to accept a target without authentication.
+   * Default: false.
+   */
   public Restore withoutAuth(boolean withoutAuth) {
     this.withoutAuth = withoutAuth;
     return this;
@@ -80,8 +88,9 @@ public final class Restore {
    */
   public record Result(long revision, long keys, long leases) {}
 
-  /** Restores everything into a new cluster, where keys keep their revisions; or all keys into an empty prefix view, where they get new
-   * ones. After a failure, the restore can be resumed.
+  /**
+   * Restores everything into a new cluster, where keys keep their revisions; or all keys into an
+   * empty prefix view, where they get new ones. After a failure, the restore can be resumed.
    */
   public Result run() {
     if (!target.prefix().isEmpty()) {

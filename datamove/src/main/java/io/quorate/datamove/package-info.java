@@ -1,4 +1,7 @@
-/** Backups, restores, archives, mirrors and migrations. Each class collects options, and then runs on the caller's thread. */
+/**
+ * Backups, restores, archives, mirrors and migrations. Each class collects options, and then runs
+ * on the caller's thread.
+ */
 @Api
 @NullMarked
 package io.quorate.datamove;

@@ -39,10 +39,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster in this JVM, with real placement drivers and stores, connections on the loopback interface, and data
- * on disk. PD members and stores are numbered from 1 in the order in which they were started. PD assigns the same
- * numbers to the stores, since they join in this order.
- * <p>The methods that start, stop and close processes block. Do not call them concurrently for the same process.
+ * A whole cluster in this JVM, with real placement drivers and stores, connections on the loopback
+ * interface, and data on disk. PD members and stores are numbered from 1 in the order in which they
+ * were started. PD assigns the same numbers to the stores, since they join in this order.
+ *
+ * <p>The methods that start, stop and close processes block. Do not call them concurrently for the
+ * same process.
  */
 @Api
 public final class EmbeddedCluster implements AutoCloseable {
@@ -83,7 +85,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private Builder() {}
 
-    /** Sets the maximum number of operations in a branch of a transaction, as {@code --max-txn-ops} does. Default: 128. */
+    /**
+     * Sets the maximum number of operations in a branch of a transaction, as {@code --max-txn-ops}
+     * does. Default: 128.
+     */
     public Builder maxTxnOperations(int operations) {
       StoreEngineConfig limits = StoreEngineConfig.defaults().withMaxTxnOperations(operations);
       return storeStarter((config, metrics) -> StoreNode.start(config, metrics, limits));
@@ -120,7 +125,10 @@ public final class EmbeddedCluster implements AutoCloseable {
       return this;
     }
 
-    /** Sets the keys at which the first regions are split, in ascending order. By default there is one region. */
+    /**
+     * Sets the keys at which the first regions are split, in ascending order. By default there is
+     * one region.
+     */
     public Builder splitKeys(List<Bytes> keys) {
       splitKeys = List.copyOf(keys);
       return this;
@@ -138,29 +146,35 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
-     * Stores the data in this directory, and uses existing data there. By default the data is temporary and deleted at
-     * the end.
+     * Stores the data in this directory, and uses existing data there. By default the data is
+     * temporary and deleted at the end.
      */
     public Builder dataDir(Path directory) {
       dataDir = Optional.of(directory);
       return this;
     }
 
-    /** Sets the key that authenticates the processes of the cluster. Without it, authentication cannot be enabled. */
+    /**
+     * Sets the key that authenticates the processes of the cluster. Without it, authentication
+     * cannot be enabled.
+     */
     public Builder clusterKey(ClusterKey shared) {
       key = Optional.of(shared);
       return this;
     }
 
-    /** Sets how long {@link #start} may take until all regions serve requests. The default is one minute. */
+    /**
+     * Sets how long {@link #start} may take until all regions serve requests. The default is one
+     * minute.
+     */
     public Builder readyTimeout(Duration timeout) {
       readyTimeout = timeout;
       return this;
     }
 
     /**
-     * Sets the factory of the metric registries. Each started store receives a new one. By default the metrics are not
-     * exported.
+     * Sets the factory of the metric registries. Each started store receives a new one. By default
+     * the metrics are not exported.
      */
     public Builder storeMeters(Supplier<? extends MeterRegistry> registries) {
       storeMeters = registries;
@@ -179,7 +193,10 @@ public final class EmbeddedCluster implements AutoCloseable {
       return this;
     }
 
-    /** Starts the cluster and waits until all its regions serve requests and its stores report good health. If a region does not serve, every process is stopped. */
+    /**
+     * Starts the cluster and waits until all its regions serve requests and its stores report good
+     * health. If a region does not serve, every process is stopped.
+     */
     public EmbeddedCluster start() {
       EmbeddedCluster cluster = new EmbeddedCluster(this);
       try {
@@ -302,7 +319,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return new ReadinessLoop(pdAddresses(), plan.key.map(Credentials::system));
   }
 
-  /** Returns the addresses of all placement drivers, separated by commas, for client configurations. */
+  /**
+   * Returns the addresses of all placement drivers, separated by commas, for client configurations.
+   */
   public String pdAddresses() {
     return String.join(",", pdAddresses.values());
   }
@@ -320,8 +339,9 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns a client of this cluster, which is shared by all callers and closed with the cluster. If the cluster has a
-   * key, the client has all permissions. If a caller has closed it, the next one receives a new client.
+   * Returns a client of this cluster, which is shared by all callers and closed with the cluster.
+   * If the cluster has a key, the client has all permissions. If a caller has closed it, the next
+   * one receives a new client.
    */
   public synchronized QuorateClient client() {
     QuorateClient shared = client;

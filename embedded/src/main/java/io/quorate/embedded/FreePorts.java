@@ -17,7 +17,10 @@ import java.util.stream.IntStream;
  */
 @Internal
 public final class FreePorts {
-  /** Below the ports that systems assign by themselves: any new socket could receive one of those before its owner binds it. */
+  /**
+   * Below the ports that systems assign by themselves: any new socket could receive one of those
+   * before its owner binds it.
+   */
   private static final int LOWEST = 12_000;
 
   private static final int PORTS = 8_000;

@@ -66,8 +66,9 @@ public final class ReadinessLoop {
   }
 
   /**
-   * Same as {@link #await(Duration)}, and then waits until the stores and PD report good health, which takes a heartbeat. A cluster that serves
-   * but stays unhealthy only causes a warning: it must run to be repaired.
+   * Same as {@link #await(Duration)}, and then waits until the stores and PD report good health,
+   * which takes a heartbeat. A cluster that serves but stays unhealthy only causes a warning: it
+   * must run to be repaired.
    *
    * @param check called before each attempt to read; may throw an exception to end the wait
    * @param storeProblem returns why a store is not ready; empty if all are
@@ -101,7 +102,9 @@ public final class ReadinessLoop {
     }
   }
 
-  /** Returns an empty text as soon as there is no problem, or the last problem after the timeout. */
+  /**
+   * Returns an empty text as soon as there is no problem, or the last problem after the timeout.
+   */
   private static String poll(Duration timeout, Supplier<String> problem) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {

@@ -39,8 +39,8 @@ public final class SplitKeys {
   }
 
   /**
-   * Returns keys that divide YCSB's key space into regions with about the same number of keys. YCSB's keys consist of
-   * the prefix and a hash from 0 to 2^63, in decimal without leading zeros.
+   * Returns keys that divide YCSB's key space into regions with about the same number of keys.
+   * YCSB's keys consist of the prefix and a hash from 0 to 2^63, in decimal without leading zeros.
    *
    * @param regions 1 to 500
    */

@@ -67,8 +67,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Serves etcd's API with its own SDK client. The services do not depend on a store, so they can also run in a separate
- * process. Owned by the process that serves them. Thread-safe.
+ * Serves etcd's API with its own SDK client. The services do not depend on a store, so they can
+ * also run in a separate process. Owned by the process that serves them. Thread-safe.
  */
 public final class EtcdGateway implements AutoCloseable {
   /** etcd's text for a full disk on its health page. */
@@ -164,7 +164,10 @@ public final class EtcdGateway implements AutoCloseable {
         .toList();
   }
 
-  /** The services of one listening port. Its JSON calls have a channel of their own, so no header can change their namespace. */
+  /**
+   * The services of one listening port. Its JSON calls have a channel of their own, so no header
+   * can change their namespace.
+   */
   public final class Port implements AutoCloseable {
     private final List<ServerServiceDefinition> services;
     private final int namespace;
@@ -238,7 +241,10 @@ public final class EtcdGateway implements AutoCloseable {
         .thenApply(ListStoresResponse::getNamespace);
   }
 
-  /** Sets the number of the client port. Calls there are refused while a namespace has the same number. */
+  /**
+   * Sets the number of the client port. Calls there are refused while a namespace has the same
+   * number.
+   */
   public void listensOn(int port) {
     selector.listensOn(port);
   }
@@ -270,10 +276,12 @@ public final class EtcdGateway implements AutoCloseable {
    * @param tls whether clients reach the members by TLS
    * @param key cluster key; absent: callers are not authenticated
    * @param progressEvery interval of progress notifications on idle watches
-   * @param trouble describes in one line a failure with which the process does not serve; empty if there is none
+   * @param trouble describes in one line a failure with which the process does not serve; empty if
+   *     there is none
    * @param metrics returns the metrics in the Prometheus text format; absent: no metrics
-   * @param alarm returns {@link #NO_SPACE_ALARM} if regions of this process refuse writes, otherwise an empty text; absent in a process
-   *     without regions, which reports every full store
+   * @param alarm returns {@link #NO_SPACE_ALARM} if regions of this process refuse writes,
+   *     otherwise an empty text; absent in a process without regions, which reports every full
+   *     store
    * @param memory memory for requests, shared by the whole process
    */
   public record Surroundings(
@@ -339,7 +347,9 @@ public final class EtcdGateway implements AutoCloseable {
     return shared.http();
   }
 
-  /** Creates the handler of an HTTP/1.1 connection whose requests go to other services than these. */
+  /**
+   * Creates the handler of an HTTP/1.1 connection whose requests go to other services than these.
+   */
   public HttpConnection http(Channel other) {
     return new HttpConnection(other, pages, requestMemory);
   }
@@ -374,8 +384,8 @@ public final class EtcdGateway implements AutoCloseable {
   }
 
   /**
-   * Ends all streams and waiting calls with the message that the process stops. Called before their connections are
-   * closed.
+   * Ends all streams and waiting calls with the message that the process stops. Called before their
+   * connections are closed.
    */
   public void endStreams() {
     endless.end();

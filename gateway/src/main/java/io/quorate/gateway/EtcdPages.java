@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Serves etcd's HTTP pages (etcd server/etcdserver/api/etcdhttp). Owned by a gateway. Thread-safe. */
+/**
+ * Serves etcd's HTTP pages (etcd server/etcdserver/api/etcdhttp). Owned by a gateway. Thread-safe.
+ */
 final class EtcdPages implements HttpPages {
   private static final String JSON = "application/json";
   private static final String TEXT = "text/plain; charset=utf-8";

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides where the calls of a forwarding gateway go, and knows which of them are in progress at the old cluster.
- * Thread-safe. Calls are started and ended outside of its lock.
+ * Decides where the calls of a forwarding gateway go, and knows which of them are in progress at
+ * the old cluster. Thread-safe. Calls are started and ended outside of its lock.
  */
 final class CallGate {
   /** Destination of calls. */
@@ -35,14 +35,18 @@ final class CallGate {
     void end();
 
     /**
-     * Same as {@link #end} for a stream to the old cluster, which may first deliver what that cluster still has.
+     * Same as {@link #end} for a stream to the old cluster, which may first deliver what that
+     * cluster still has.
      *
      * @param lastRevision last revision of the old cluster
      * @param compacted compacted revision of the new cluster
      */
     void handOver(long lastRevision, long compacted, TaskScheduler timer);
 
-    /** Returns whether the call can last as long as its client wants: a stream, or a wait for a lock. */
+    /**
+     * Returns whether the call can last as long as its client wants: a stream, or a wait for a
+     * lock.
+     */
     boolean isEndless();
 
     /** Returns whether the call is a stream, which changes nothing in the old cluster by itself. */
@@ -104,8 +108,8 @@ final class CallGate {
   /**
    * Holds all new calls, and ends those that would last too long.
    *
-   * @return completes when no call that can write is in progress at the old cluster; never, if another route is chosen
-   *     before
+   * @return completes when no call that can write is in progress at the old cluster; never, if
+   *     another route is chosen before
    */
   CompletableFuture<Void> hold() {
     List<Held> endless;

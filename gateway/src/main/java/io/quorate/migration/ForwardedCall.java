@@ -15,8 +15,8 @@ import io.quorate.proto.etcd.WatchGrpc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes one call on to another server, message by message, at the pace of the slower side. The call may begin long
- * after the client has sent it. Callbacks of each side come one after another.
+ * Passes one call on to another server, message by message, at the pace of the slower side. The
+ * call may begin long after the client has sent it. Callbacks of each side come one after another.
  */
 final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGate.Held {
   private static final Status MOVED =
@@ -112,8 +112,8 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
   }
 
   /**
-   * Sends to the server, except during a handover: the client repeats requests without a response on its next stream.
-   * Returns whether it was sent.
+   * Sends to the server, except during a handover: the client repeats requests without a response
+   * on its next stream. Returns whether it was sent.
    */
   private boolean send(Runnable request) {
     synchronized (this) {
@@ -135,7 +135,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
     ClientCall<byte[], byte[]> to = server();
     halfClosed = true;
     if (to != null) {
-      var unused = send(to::halfClose);
+      send(to::halfClose);
     }
   }
 
@@ -180,7 +180,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
 
   private void tick(WatchHandover running, TaskScheduler timer) {
     if (step(running)) {
-      var unused = timer.after(WatchHandover.INTERVAL, () -> tick(running, timer));
+      timer.after(WatchHandover.INTERVAL, () -> tick(running, timer));
     } else {
       end();
     }

@@ -21,7 +21,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Set;
 
-/** Builds services with the methods of others, whose calls go where a {@link CallGate} sends them. Stateless. */
+/**
+ * Builds services with the methods of others, whose calls go where a {@link CallGate} sends them.
+ * Stateless.
+ */
 final class ForwardedServices {
   private static final String MEMBER_LIST = ClusterGrpc.getMemberListMethod().getFullMethodName();
 
@@ -35,7 +38,8 @@ final class ForwardedServices {
   /**
    * Returns a service with the same methods.
    *
-   * @param url address of the gateway, its only member: clients must not connect to a member of either cluster
+   * @param url address of the gateway, its only member: clients must not connect to a member of
+   *     either cluster
    * @param cluster channel to the service itself
    */
   static ServerServiceDefinition of(

@@ -20,6 +20,7 @@ import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
@@ -37,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards the calls of a gateway to an etcd cluster until a migration opens this cluster, and follows the migration
- * through {@link MigrationKeys}. Owned by the gateway's process. Thread-safe.
+ * Forwards the calls of a gateway to an etcd cluster until a migration opens this cluster, and
+ * follows the migration through {@link MigrationKeys}. Owned by the gateway's process. Thread-safe.
  */
 public final class ForwardingHost implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardingHost.class);
@@ -121,8 +122,9 @@ public final class ForwardingHost implements AutoCloseable {
   }
 
   /**
-   * etcd takes the common name of the connection's certificate as the user of a call without a token. That certificate
-   * is the gateway's. With the header of its own JSON gateway, etcd ignores the name.
+   * etcd takes the common name of the connection's certificate as the user of a call without a
+   * token. That certificate is the gateway's. With the header of its own JSON gateway, etcd ignores
+   * the name.
    */
   private static Channel withoutOwnName(Channel old) {
     Metadata headers = new Metadata();
@@ -132,7 +134,10 @@ public final class ForwardingHost implements AutoCloseable {
     return ClientInterceptors.intercept(old, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
-  /** Returns the maximum size of a forwarded response. It must fit into the heap and the network buffers. */
+  /**
+   * Returns the maximum size of a forwarded response. It must fit into the heap and the network
+   * buffers.
+   */
   public static int messageBytesMax() {
     return (int) Math.max(
         MESSAGE_BYTES_MIN, Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 5 * 2));
@@ -161,7 +166,7 @@ public final class ForwardingHost implements AutoCloseable {
       step.run();
     } catch (RuntimeException e) {
       failures.failed(e);
-      var unused = thread.after(Duration.ofMillis(RETRY_MILLIS), again);
+      thread.after(Duration.ofMillis(RETRY_MILLIS), again);
     }
   }
 
@@ -219,7 +224,7 @@ public final class ForwardingHost implements AutoCloseable {
     } else if (pause.isPresent()) {
       long revision = pause.get().modRevision();
       LOG.info("calls wait for the new cluster, pause={}", revision);
-      var unused = gate.hold().thenRunAsync(() -> acknowledge(revision), thread);
+      Futures.ignore(gate.hold().thenRunAsync(() -> acknowledge(revision), thread));
     } else {
       gate.useOld();
     }

@@ -11,13 +11,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a forwarded watch stream, and decides when it can end after the cut-over.
- * Not thread-safe.
+ * Follows a forwarded watch stream, and decides when it can end after the cut-over. Not
+ * thread-safe.
  *
- * <p>A client continues a watch after the last revision that it received. For a quiet watch that revision is old, and
- * the new cluster has no history there. So the stream ends with a progress notification. Before 3.4.25 and 3.5.8, etcd
- * responds to a progress request even while a watcher catches up, which it does every 100 ms. Therefore several
- * requests in a row must be answered without an event between them.
+ * <p>A client continues a watch after the last revision that it received. For a quiet watch that
+ * revision is old, and the new cluster has no history there. So the stream ends with a progress
+ * notification. Before 3.4.25 and 3.5.8, etcd responds to a progress request even while a watcher
+ * catches up, which it does every 100 ms. Therefore several requests in a row must be answered
+ * without an event between them.
  */
 final class WatchHandover {
   /** Time between two calls of {@link #tick}. */
@@ -109,8 +110,9 @@ final class WatchHandover {
   }
 
   /**
-   * Returns the last message for the client. It names the revision after the old cluster's last one, which the new
-   * cluster skips: older clients continue at the revision of a notification, and would receive its events twice.
+   * Returns the last message for the client. It names the revision after the old cluster's last
+   * one, which the new cluster skips: older clients continue at the revision of a notification, and
+   * would receive its events twice.
    */
   byte[] notification() {
     WatchResponse.Builder last = Objects.requireNonNull(progress).toBuilder();

@@ -1,4 +1,7 @@
-/** Moving the clients of an etcd cluster to this cluster without an interruption: the connection to etcd, and gateways that forward to it. */
+/**
+ * Moving the clients of an etcd cluster to this cluster without an interruption: the connection to
+ * etcd, and gateways that forward to it.
+ */
 @Internal
 @NullMarked
 package io.quorate.migration;

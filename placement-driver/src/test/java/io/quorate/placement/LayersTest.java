@@ -17,7 +17,10 @@ import io.quorate.placement.node.PlacementStateMachine;
     packages = "io.quorate.placement",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
-  /** The named types are released. They stay in the package that assembles the packages that use them. */
+  /**
+   * The named types are released. They stay in the package that assembles the packages that use
+   * them.
+   */
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles = slices()
       .matching("io.quorate.(**)")

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Runs a script of test cases. Each case consists of an input line, {@code ----}, the expected output and an empty
- * line. Lines that begin with # are comments. With {@code -Drewrite}, the actual output is written to the script and
- * not compared.
+ * Runs a script of test cases. Each case consists of an input line, {@code ----}, the expected
+ * output and an empty line. Lines that begin with # are comments. With {@code -Drewrite}, the
+ * actual output is written to the script and not compared.
  */
 public final class ScriptRunner {
   private ScriptRunner() {}

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Applies the calls of etcd's Auth service to users and roles, by etcd's rules (etcd server/auth/store.go). Stateless
- * and deterministic: every PD member computes the same result. Passwords are already hashed.
+ * Applies the calls of etcd's Auth service to users and roles, by etcd's rules (etcd
+ * server/auth/store.go). Stateless and deterministic: every PD member computes the same result.
+ * Passwords are already hashed.
  *
  * @hidden
  */
@@ -43,7 +44,10 @@ public final class AuthChange {
 
   private AuthChange() {}
 
-  /** Applies the call of a request. A retry of a recent change, recognized by its nonce, changes nothing. */
+  /**
+   * Applies the call of a request. A retry of a recent change, recognized by its nonce, changes
+   * nothing.
+   */
   @SuppressWarnings(
       "ReferenceEquality") // A call without effect returns the image that it was given.
   public static Result apply(AuthImage image, AdministerRequest request) {

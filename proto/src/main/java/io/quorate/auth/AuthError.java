@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Errors of etcd's Auth service, with etcd's exact texts (etcd api/v3rpc/rpctypes/error.go). Clients compare them.
+ * Errors of etcd's Auth service, with etcd's exact texts (etcd api/v3rpc/rpctypes/error.go).
+ * Clients compare them.
  *
  * @hidden
  */
@@ -50,7 +51,10 @@ public enum AuthError {
     return String.valueOf(status.getDescription());
   }
 
-  /** Returns the error in a message if it means that the caller has no or wrong credentials, so that retries are useless. */
+  /**
+   * Returns the error in a message if it means that the caller has no or wrong credentials, so that
+   * retries are useless.
+   */
   public static Optional<AuthError> ofLogin(@Nullable String message) {
     return Stream.of(USER_EMPTY, AUTH_FAILED, NAMESPACE_NOT_FOUND, NAMESPACE_SUSPENDED)
         .filter(error -> message != null && message.contains(error.text()))

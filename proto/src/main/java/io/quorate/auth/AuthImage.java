@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  * @param roles by name
  * @param nonce nonce of the last change, which identifies its retries
  * @param earlierNonces those of the changes before it, the newest first. Only PD has them
- *
  * @hidden
  */
 @Internal
@@ -65,7 +64,10 @@ public record AuthImage(
     return earlierNonces.isEmpty() ? this : new AuthImage(revision, enabled, users, roles, nonce);
   }
 
-  /** Returns about the size of the users, roles and permissions. Neither a new password nor a revision changes it. */
+  /**
+   * Returns about the size of the users, roles and permissions. Neither a new password nor a
+   * revision changes it.
+   */
   public long bytes() {
     long bytes = 0;
     for (User user : users.values()) {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks the permissions of one caller for the parts of a request, for every API. Each method returns the reason to
- * reject the request, or empty if it is allowed. Immutable.
+ * Checks the permissions of one caller for the parts of a request, for every API. Each method
+ * returns the reason to reject the request, or empty if it is allowed. Immutable.
  *
  * @hidden
  */
@@ -48,7 +48,8 @@ public final class CallerAccess {
   /**
    * For puts and deletes.
    *
-   * @param reads whether the response contains the previous values, which also requires the read permission
+   * @param reads whether the response contains the previous values, which also requires the read
+   *     permission
    */
   public Optional<AuthError> write(KeyRange keys, boolean reads) {
     Optional<AuthError> refusal = permissions.refusalToWrite(caller, keys);

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Identifies the caller of a gRPC call by the token in the header {@code token}, which etcd's clients also use.
- * Stateless: {@link ClusterKey#tokens()} keeps the state of the tokens.
+ * Identifies the caller of a gRPC call by the token in the header {@code token}, which etcd's
+ * clients also use. Stateless: {@link ClusterKey#tokens()} keeps the state of the tokens.
  *
  * @hidden
  */
@@ -37,13 +37,19 @@ public final class Callers {
   public static final Metadata.Key<String> RELAY_TOKEN =
       Metadata.Key.of("quorate-relay-token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Trailer with the server's running time. It is sent to callers whose token was rejected as expired. */
+  /**
+   * Trailer with the server's running time. It is sent to callers whose token was rejected as
+   * expired.
+   */
   public static final Metadata.Key<String> SERVER_TIME =
       Metadata.Key.of("quorate-server-time", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final Context.Key<Principal> PRINCIPAL = Context.key("quorate-caller");
 
-  /** The token of a process is created for each call or stream. It only has to be valid until it arrives. */
+  /**
+   * The token of a process is created for each call or stream. It only has to be valid until it
+   * arrives.
+   */
   private static final Duration SYSTEM_TOKEN_TTL = Duration.ofMinutes(5);
 
   private static final long MILLIS = 1000;
@@ -54,7 +60,10 @@ public final class Callers {
 
   private Callers() {}
 
-  /** Returns the caller of the current call. Must be called on the thread on which gRPC delivered the call. */
+  /**
+   * Returns the caller of the current call. Must be called on the thread on which gRPC delivered
+   * the call.
+   */
   public static Principal current() {
     return of(Context.current());
   }
@@ -83,8 +92,8 @@ public final class Callers {
   /**
    * Like {@link #asSystem(ClusterKey)}, and reports servers with a different clock.
    *
-   * @param onWrongClock receives the address of a server that rejected a token as expired, and by how much this
-   *     machine's clock is ahead of the server's
+   * @param onWrongClock receives the address of a server that rejected a token as expired, and by
+   *     how much this machine's clock is ahead of the server's
    */
   public static ClientInterceptor asSystem(
       ClusterKey key, BiConsumer<String, Duration> onWrongClock) {
@@ -114,16 +123,21 @@ public final class Callers {
   }
 
   /**
-   * Records a server's running time from its trailers, so that the next token for this server is valid.
+   * Records a server's running time from its trailers, so that the next token for this server is
+   * valid.
    *
-   * @return by how much this machine's clock is ahead of the server's; empty if the trailers contain no time
+   * @return by how much this machine's clock is ahead of the server's; empty if the trailers
+   *     contain no time
    */
   public static Optional<Duration> learn(ClusterKey key, String server, Metadata trailers) {
     return Optional.ofNullable(trailers.get(SERVER_TIME))
         .flatMap(statement -> key.tokens().learn(server, statement));
   }
 
-  /** Returns a new token that identifies a process of the cluster. It is valid only at servers whose clock is right. */
+  /**
+   * Returns a new token that identifies a process of the cluster. It is valid only at servers whose
+   * clock is right.
+   */
   public static String systemToken(ClusterKey key) {
     return key.sign(Principal.SYSTEM, now() + SYSTEM_TOKEN_TTL.toSeconds());
   }
@@ -131,7 +145,8 @@ public final class Callers {
   /**
    * Identifies the caller of each call.
    *
-   * @param certificates whether a client without a token is identified by the common name of its certificate
+   * @param certificates whether a client without a token is identified by the common name of its
+   *     certificate
    */
   public static ServerInterceptor proving(ClusterKey key, boolean certificates) {
     return new ServerInterceptor() {
@@ -152,7 +167,10 @@ public final class Callers {
     };
   }
 
-  /** A process asks for the members of PD before it has the key. The response does not depend on the caller. */
+  /**
+   * A process asks for the members of PD before it has the key. The response does not depend on the
+   * caller.
+   */
   private static <Q, A> ServerCall.Listener<Q> start(
       ClusterKey key,
       Principal caller,
@@ -175,7 +193,8 @@ public final class Callers {
   }
 
   /**
-   * A call whose token was rejected as expired. Its trailers contain the server's running time, whatever its result is.
+   * A call whose token was rejected as expired. Its trailers contain the server's running time,
+   * whatever its result is.
    */
   private static final class TimedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final String statement;

@@ -32,8 +32,8 @@ public final class CertificateNames {
   private CertificateNames() {}
 
   /**
-   * Returns the common name of a certificate's subject; empty if it has none. Of several, the last one counts, as in etcd. The JDK's
-   * parser of names would reorder those in one component.
+   * Returns the common name of a certificate's subject; empty if it has none. Of several, the last
+   * one counts, as in etcd. The JDK's parser of names would reorder those in one component.
    */
   public static Optional<String> commonName(X500Principal subject) {
     String last = "";

@@ -22,9 +22,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secret that all processes of a cluster share. They authenticate to each other with it, and it signs users'
- * tokens. A token is a JSON Web Token (RFC 7519) signed with HMAC-SHA-256. Thread-safe. Only {@link #tokens()} has
- * mutable state.
+ * The secret that all processes of a cluster share. They authenticate to each other with it, and it
+ * signs users' tokens. A token is a JSON Web Token (RFC 7519) signed with HMAC-SHA-256.
+ * Thread-safe. Only {@link #tokens()} has mutable state.
  */
 @Api
 public final class ClusterKey {
@@ -40,7 +40,10 @@ public final class ClusterKey {
   private static final String ALGORITHM = "HmacSHA256";
   private static final String HEADER = base64("{\"alg\":\"HS256\",\"typ\":\"JWT\"}");
 
-  /** The header of a token that is signed with the key of a namespace. The key id is the identity of the namespace. */
+  /**
+   * The header of a token that is signed with the key of a namespace. The key id is the identity of
+   * the namespace.
+   */
   private static final String DERIVED_HEADER =
       "{\"alg\":\"HS256\",\"typ\":\"JWT\",\"kid\":\"%016x\"}";
 
@@ -137,7 +140,10 @@ public final class ClusterKey {
     return identity == 0 ? key : new SecretKeySpec(mac(key, "namespace " + identity), ALGORITHM);
   }
 
-  /** Returns the identity of the namespace whose key a token names; 0 if it names none. Proves nothing. */
+  /**
+   * Returns the identity of the namespace whose key a token names; 0 if it names none. Proves
+   * nothing.
+   */
   static long identityIn(String token) {
     int end = token.indexOf('.');
     if (end < 0 || token.length() > TOKEN_CHARS_MAX || token.startsWith(HEADER + ".")) {
@@ -153,7 +159,8 @@ public final class ClusterKey {
   }
 
   /**
-   * Returns the principal of a token; empty if this key did not sign it, it has expired, or it is that of a tenant.
+   * Returns the principal of a token; empty if this key did not sign it, it has expired, or it is
+   * that of a tenant.
    *
    * @param now seconds since 1970
    */
@@ -170,7 +177,10 @@ public final class ClusterKey {
         });
   }
 
-  /** Returns the claims of a token; empty if this key did not sign it. The caller must check the expiry. */
+  /**
+   * Returns the claims of a token; empty if this key did not sign it. The caller must check the
+   * expiry.
+   */
   Optional<JsonObject> open(String token) {
     return open(token, 0);
   }

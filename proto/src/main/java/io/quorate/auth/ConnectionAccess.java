@@ -6,7 +6,8 @@ import io.quorate.api.Internal;
 import java.util.Optional;
 
 /**
- * What the certificate of a connection permits at a port that both clients and cluster processes use. Thread-safe; never blocks.
+ * What the certificate of a connection permits at a port that both clients and cluster processes
+ * use. Thread-safe; never blocks.
  *
  * @hidden
  */
@@ -33,9 +34,14 @@ public interface ConnectionAccess {
     return access == null ? FULL : access;
   }
 
-  /** Returns false if the certificate is valid only for a cluster process. It then names no user. */
+  /**
+   * Returns false if the certificate is valid only for a cluster process. It then names no user.
+   */
   boolean isClient();
 
-  /** Returns why the connection may not send the requests of stores and placement drivers now; empty if it may. */
+  /**
+   * Returns why the connection may not send the requests of stores and placement drivers now; empty
+   * if it may.
+   */
   Optional<Status> refusalAsPeer();
 }

@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Checks the permissions of one caller for the keys of leases, for every API. It searches only the ranges that the
- * caller must not use, up to their first key, so the cost of a request does not depend on the number of keys. Internal. Immutable.
+ * Checks the permissions of one caller for the keys of leases, for every API. It searches only the
+ * ranges that the caller must not use, up to their first key, so the cost of a request does not
+ * depend on the number of keys. Internal. Immutable.
  *
  * @hidden
  */
@@ -40,7 +41,10 @@ public final class LeaseAccess {
     return new LeaseAccess(permissions.forbidden(caller, /* writes= */ false), finder);
   }
 
-  /** For requests that renew or revoke a lease, or attach a key to it. The caller must be authenticated. */
+  /**
+   * For requests that renew or revoke a lease, or attach a key to it. The caller must be
+   * authenticated.
+   */
   public static LeaseAccess toWrite(
       PermissionChecker permissions, Principal caller, KeyFinder finder) {
     return new LeaseAccess(permissions.forbidden(caller, /* writes= */ true), finder);

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rules for bcrypt hashes, which a snapshot of etcd can bring with any cost. Each step of the cost doubles the time of a check,
- * and a check cannot be interrupted. Pure.
+ * The rules for bcrypt hashes, which a snapshot of etcd can bring with any cost. Each step of the
+ * cost doubles the time of a check, and a check cannot be interrupted. Pure.
  *
  * @hidden
  */

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Checks the permissions of principals against one {@link AuthImage} (etcd server/auth/store.go, isOpPermitted;
- * range_perm_cache.go). Thread-safe. Caches the permitted ranges of each user.
+ * Checks the permissions of principals against one {@link AuthImage} (etcd server/auth/store.go,
+ * isOpPermitted; range_perm_cache.go). Thread-safe. Caches the permitted ranges of each user.
  *
  * @hidden
  */
@@ -41,8 +41,8 @@ public final class PermissionChecker {
   }
 
   /**
-   * Returns why the principal is rejected for every request; empty if it is authenticated or authentication is
-   * disabled.
+   * Returns why the principal is rejected for every request; empty if it is authenticated or
+   * authentication is disabled.
    */
   public Optional<AuthError> refusal(Principal principal) {
     if (isUnchecked(principal)) {
@@ -86,7 +86,10 @@ public final class PermissionChecker {
         : Optional.of(AuthError.PERMISSION_DENIED);
   }
 
-  /** Returns the ranges that a principal may not read, or not write. Only for principals that {@link #refusal} accepts. */
+  /**
+   * Returns the ranges that a principal may not read, or not write. Only for principals that
+   * {@link #refusal} accepts.
+   */
   List<KeyRange> forbidden(Principal principal, boolean writes) {
     if (isRoot(principal)) {
       return List.of();
@@ -96,7 +99,8 @@ public final class PermissionChecker {
   }
 
   /**
-   * Returns the first part of a range whose keys the principal may read or write. Only for principals that {@link #refusal} accepts.
+   * Returns the first part of a range whose keys the principal may read or write. Only for
+   * principals that {@link #refusal} accepts.
    */
   public Optional<KeyRange> firstAccessible(Principal principal, KeyRange range) {
     return isRoot(principal)
@@ -104,12 +108,17 @@ public final class PermissionChecker {
         : Optional.ofNullable(reach(principal).any().first(range)).map(range::intersect);
   }
 
-  /** Returns whether the principal may write a key of the range. Only for principals that {@link #refusal} accepts. */
+  /**
+   * Returns whether the principal may write a key of the range. Only for principals that
+   * {@link #refusal} accepts.
+   */
   public boolean mayWriteWithin(Principal principal, KeyRange range) {
     return isRoot(principal) || reach(principal).write().overlaps(range);
   }
 
-  /** Returns whether the principal may still read everything that it could read by earlier rules. */
+  /**
+   * Returns whether the principal may still read everything that it could read by earlier rules.
+   */
   boolean keepsReadsOf(PermissionChecker earlier, Principal principal) {
     if (earlier.refusal(principal).isPresent()) {
       return true;
@@ -133,7 +142,10 @@ public final class PermissionChecker {
         : Optional.of(AuthError.PERMISSION_DENIED);
   }
 
-  /** Returns whether the principal has all permissions. Only for principals that {@link #refusal} does not reject. */
+  /**
+   * Returns whether the principal has all permissions. Only for principals that {@link #refusal}
+   * does not reject.
+   */
   private boolean isRoot(Principal principal) {
     if (isUnchecked(principal)) {
       return true;
@@ -142,7 +154,10 @@ public final class PermissionChecker {
     return user != null && user.isRoot();
   }
 
-  /** A user who selects a namespace by name is always checked: that port is open to the users of all namespaces. */
+  /**
+   * A user who selects a namespace by name is always checked: that port is open to the users of all
+   * namespaces.
+   */
   private boolean isUnchecked(Principal principal) {
     return principal.isSystem() || (!image.enabled() && principal.namespace() == 0);
   }

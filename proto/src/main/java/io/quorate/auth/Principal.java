@@ -7,10 +7,11 @@ import io.quorate.api.Internal;
  *
  * @param kind the type of caller
  * @param name user name; empty for other kinds
- * @param since auth revision at which the user was authenticated; a password that is set later invalidates it
+ * @param since auth revision at which the user was authenticated; a password that is set later
+ *     invalidates it
  * @param namespace id of the namespace that has the user
- * @param identity of the namespace for which the user's token was issued; 0 if it has none, and without a token
- *
+ * @param identity of the namespace for which the user's token was issued; 0 if it has none, and
+ *     without a token
  * @hidden
  */
 @Internal

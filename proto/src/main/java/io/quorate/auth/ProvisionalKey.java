@@ -10,8 +10,8 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /**
- * The key of a single server that was given none. No other process knows it, so the cluster admits processes without it until it is
- * confirmed. Thread-safe.
+ * The key of a single server that was given none. No other process knows it, so the cluster admits
+ * processes without it until it is confirmed. Thread-safe.
  *
  * @hidden
  */
@@ -39,7 +39,9 @@ public final class ProvisionalKey {
     return key.provisional != null && !key.provisional.confirmed;
   }
 
-  /** Makes the key that of the cluster, if it is not yet. Blocks on disk I/O until it is durable. */
+  /**
+   * Makes the key that of the cluster, if it is not yet. Blocks on disk I/O until it is durable.
+   */
   public static void confirm(ClusterKey key) throws IOException {
     if (key.provisional != null) {
       key.provisional.store();

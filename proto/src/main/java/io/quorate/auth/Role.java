@@ -11,7 +11,6 @@ import java.util.List;
  *
  * @param name unique
  * @param permissions ordered by key and range end, at most one per range
- *
  * @hidden
  */
 @Internal

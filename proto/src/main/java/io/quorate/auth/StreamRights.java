@@ -6,15 +6,18 @@ import io.quorate.api.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when the caller of a stream loses a permission to read. The stream then ends, and the client opens another one, whose
- * requests are checked again. So a stream need not remember what it was asked for. It must pass all rules by which it admits a
- * request or sends data. Thread-safe.
+ * Notices when the caller of a stream loses a permission to read. The stream then ends, and the
+ * client opens another one, whose requests are checked again. So a stream need not remember what it
+ * was asked for. It must pass all rules by which it admits a request or sends data. Thread-safe.
  *
  * @hidden
  */
 @Internal
 public final class StreamRights {
-  /** Clients open a stream again after this code. After others they give up, also the watches that are still permitted. */
+  /**
+   * Clients open a stream again after this code. After others they give up, also the watches that
+   * are still permitted.
+   */
   public static final Status LOST = Status.UNAVAILABLE.withDescription(
       "quorate: the user has lost a permission or its login; open the stream again");
 

@@ -14,21 +14,29 @@ import java.util.function.LongSupplier;
 /**
  * Issues and checks the tokens of one process. Thread-safe, never blocks.
  *
- * <p>Processes of the cluster authenticate with short-lived tokens. The first token for a server expires by wall-clock
- * time. If the server rejects it because the clocks differ, it returns a signed statement with its random id and its
- * running time. Later tokens contain this id and expire by the server's running time. So no wall clock is involved, and
- * a recorded token is useless after five minutes and at any other server.
+ * <p>Processes of the cluster authenticate with short-lived tokens. The first token for a server
+ * expires by wall-clock time. If the server rejects it because the clocks differ, it returns a
+ * signed statement with its random id and its running time. Later tokens contain this id and expire
+ * by the server's running time. So no wall clock is involved, and a recorded token is useless after
+ * five minutes and at any other server.
  *
- * <p>A user's token stays valid while it is in use at this process, like etcd's simple tokens at each member.
+ * <p>A user's token stays valid while it is in use at this process, like etcd's simple tokens at
+ * each member.
  *
  * @hidden
  */
 @Internal
 public final class TokenAuthority {
-  /** The token of a process is created for each call or stream. It only has to be valid until it arrives. */
+  /**
+   * The token of a process is created for each call or stream. It only has to be valid until it
+   * arrives.
+   */
   private static final long SYSTEM_TTL_SECONDS = 300;
 
-  /** Maximum number of users' tokens, and of servers, that are kept. The least recently used one is removed first. */
+  /**
+   * Maximum number of users' tokens, and of servers, that are kept. The least recently used one is
+   * removed first.
+   */
   private static final int REMEMBERED_MAX = 65_536;
 
   private static final int ID_BYTES = 16;
@@ -54,7 +62,8 @@ public final class TokenAuthority {
    * The result of a check.
    *
    * @param caller the principal of the token; {@link Principal#UNPROVEN} if the token is invalid
-   * @param statement what the server returns to make the caller's next token valid; empty if it would not help
+   * @param statement what the server returns to make the caller's next token valid; empty if it
+   *     would not help
    */
   public record Verdict(Principal caller, Optional<String> statement) {
     private static Verdict of(Principal caller) {
@@ -115,8 +124,8 @@ public final class TokenAuthority {
   /**
    * Records the statement of a server that rejected a token as expired.
    *
-   * @return by how much this machine's clock is ahead of the server's; empty if the cluster key did not sign the
-   *     statement
+   * @return by how much this machine's clock is ahead of the server's; empty if the cluster key did
+   *     not sign the statement
    */
   public Optional<Duration> learn(String server, String statement) {
     Optional<JsonObject> claims =
@@ -184,7 +193,10 @@ public final class TokenAuthority {
     return wallSeconds.getAsLong() + clockOffsetSeconds;
   }
 
-  /** Returns whether the token has not expired, or was last used here less than its time to live ago. */
+  /**
+   * Returns whether the token has not expired, or was last used here less than its time to live
+   * ago.
+   */
   private boolean isUsable(String token, JsonObject claims) {
     long now = nanoTime.getAsLong();
     long ttl = TimeUnit.SECONDS.toNanos(number(claims, "ttl"));

@@ -9,8 +9,9 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
 /**
- * Proves to a store that its holder coordinates a transaction. The ids of its transactions begin with a hash of the secret, so
- * stores keep no record of their owners. Others see these ids at locks, but cannot derive the secret. Immutable.
+ * Proves to a store that its holder coordinates a transaction. The ids of its transactions begin
+ * with a hash of the secret, so stores keep no record of their owners. Others see these ids at
+ * locks, but cannot derive the secret. Immutable.
  *
  * @hidden
  */

@@ -9,11 +9,11 @@ import java.util.TreeSet;
  * A user of the cluster. Immutable.
  *
  * @param name unique
- * @param passwordHash bcrypt hash; empty if the user has no password, or where hashes are not disclosed
+ * @param passwordHash bcrypt hash; empty if the user has no password, or where hashes are not
+ *     disclosed
  * @param noPassword whether the user authenticates only with a client certificate
  * @param roles names of the user's roles
  * @param since auth revision that set the password; older tokens are invalid
- *
  * @hidden
  */
 @Internal

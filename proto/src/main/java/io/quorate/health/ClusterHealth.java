@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The health of a cluster, as a function of what PD's leader knows. PD sends each store its part, and commands and the console evaluate
- * the same listing themselves. Immutable.
+ * The health of a cluster, as a function of what PD's leader knows. PD sends each store its part,
+ * and commands and the console evaluate the same listing themselves. Immutable.
  */
 public final class ClusterHealth {
   private final ListStoresResponse cluster;
@@ -26,7 +26,9 @@ public final class ClusterHealth {
   private final Majorities majorities;
   private final ReplicaShares shares;
 
-  /** @param regions all regions that the caller may see; none before the cluster has its first ones */
+  /**
+   * @param regions all regions that the caller may see; none before the cluster has its first ones
+   */
   public ClusterHealth(ListStoresResponse cluster, List<RegionState> regions) {
     this.cluster = cluster;
     this.regions = List.copyOf(regions);
@@ -110,7 +112,8 @@ public final class ClusterHealth {
   /**
    * Returns the part of each store, by its id.
    *
-   * @param before the previous evaluation. A region is unavailable only if it had no leader then, too: a transfer takes a moment
+   * @param before the previous evaluation. A region is unavailable only if it had no leader then,
+   *     too: a transfer takes a moment
    * @param term that of the evaluating leader
    */
   public Map<Long, StoreHealthReport> reports(Optional<ClusterHealth> before, long term) {

@@ -19,7 +19,10 @@ public record HealthQuestion(Set<Condition> failsOn) {
   /** Does the process itself work, whatever the state of the others? */
   public static final HealthQuestion WORKING = ALIVE.and(Condition.FAULT);
 
-  /** Does it do its part in the cluster? A lost region does not count, so that it cannot take all processes out of service. */
+  /**
+   * Does it do its part in the cluster? A lost region does not count, so that it cannot take all
+   * processes out of service.
+   */
   public static final HealthQuestion STARTED =
       WORKING.and(Condition.NO_LEADER).and(Condition.STARTING);
 
@@ -46,7 +49,10 @@ public record HealthQuestion(Set<Condition> failsOn) {
     };
   }
 
-  /** Older manifests of kubeadm use {@code /health?exclude=NOSPACE&serializable=true} as the liveness probe. */
+  /**
+   * Older manifests of kubeadm use {@code /health?exclude=NOSPACE&serializable=true} as the
+   * liveness probe.
+   */
   private static HealthQuestion ofEtcdHealth(Map<String, List<String>> query) {
     HealthQuestion reads =
         query.getOrDefault("serializable", List.of()).indexOf("true") == 0 ? WORKING : READY;

@@ -92,13 +92,18 @@ public final class Majorities {
             .toList());
   }
 
-  /** Returns how many further processes may fail, whichever they are, without the loss of a majority. */
+  /**
+   * Returns how many further processes may fail, whichever they are, without the loss of a
+   * majority.
+   */
   public int failuresSurvived() {
     int spare = regions.stream().mapToInt(Group::spare).min().orElse(0);
     return Math.max(0, placement.voters().isEmpty() ? spare : Math.min(spare, placement.spare()));
   }
 
-  /** Returns why the process of a member must not be stopped now; empty if all majorities remain. */
+  /**
+   * Returns why the process of a member must not be stopped now; empty if all majorities remain.
+   */
   public String stopRefusal(ServerMember member) {
     boolean staysLearner = member.getRole() == ServerMember.Role.LEARNER
         && placement.joining().contains(member.getPlacementId());
@@ -110,7 +115,10 @@ public final class Majorities {
     return needing.isEmpty() ? "" : withoutMajority(needing);
   }
 
-  /** Returns why a member must not be removed from the cluster now; empty if the remaining voters have their majorities. */
+  /**
+   * Returns why a member must not be removed from the cluster now; empty if the remaining voters
+   * have their majorities.
+   */
   public String removalRefusal(ServerMember member) {
     if (!placement.survivesRemovalOf(member.getPlacementId())) {
       return "the other placement drivers would have no majority";

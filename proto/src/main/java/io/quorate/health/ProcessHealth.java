@@ -4,7 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What keeps one process from being healthy, with the reasons. A {@link HealthQuestion} selects the conditions that count. Immutable.
+ * What keeps one process from being healthy, with the reasons. A {@link HealthQuestion} selects the
+ * conditions that count. Immutable.
  *
  * @param reasons one line for each condition that holds
  * @param term that of the PD leader whose report they include; 0 if there is none
@@ -47,7 +48,10 @@ public record ProcessHealth(Map<Condition, String> reasons, long term) {
     return new ProcessHealth(all, Math.max(term, other.term));
   }
 
-  /** Returns the health under the PD leader of a term. An earlier leader's report lacks the failure that ended its term. */
+  /**
+   * Returns the health under the PD leader of a term. An earlier leader's report lacks the failure
+   * that ended its term.
+   */
   public ProcessHealth inTerm(long current) {
     return term == 0 || term >= current
         ? this
@@ -69,7 +73,10 @@ public record ProcessHealth(Map<Condition, String> reasons, long term) {
         .orElse("");
   }
 
-  /** Returns the response in the form of etcd's page {@code /health}. A positive one names a failure that does not count. */
+  /**
+   * Returns the response in the form of etcd's page {@code /health}. A positive one names a failure
+   * that does not count.
+   */
   public String toJson(HealthQuestion question) {
     String problem = problem(question);
     String reason = problem.isEmpty() ? reason(Condition.DEGRADED) : problem;

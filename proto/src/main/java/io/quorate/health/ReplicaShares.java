@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the regions that lack a replica, and the stores that they wait for. A store holds its share when no region waits for it. A
- * replica on a store that has just stopped is not missing: PD waits for its return. Immutable.
+ * Finds the regions that lack a replica, and the stores that they wait for. A store holds its share
+ * when no region waits for it. A replica on a store that has just stopped is not missing: PD waits
+ * for its return. Immutable.
  */
 final class ReplicaShares {
   private final Stores stores;

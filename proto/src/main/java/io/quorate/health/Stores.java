@@ -64,7 +64,9 @@ final class Stores {
     return !isLost(id) && state(id) != StoreState.DISCONNECTED && !status(id).getUnresponsive();
   }
 
-  /** Returns whether a PD member shares its process with a store that has just ended or is about to. */
+  /**
+   * Returns whether a PD member shares its process with a store that has just ended or is about to.
+   */
   boolean isEndingAt(String peerAddress) {
     return byId.values().stream()
         .filter(store -> store.getStore().getPeerAddress().equals(peerAddress))

@@ -1,4 +1,7 @@
-/** The health of a cluster and of a process, from which all ports, commands and metrics respond. Pure. */
+/**
+ * The health of a cluster and of a process, from which all ports, commands and metrics respond.
+ * Pure.
+ */
 @Internal
 @NullMarked
 package io.quorate.health;

@@ -8,7 +8,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the array of a large {@link ByteString}, so that a value is on the heap once. Neither side ever changes it. */
+/**
+ * Takes the array of a large {@link ByteString}, so that a value is on the heap once. Neither side
+ * ever changes it.
+ */
 final class BackingArray extends ByteOutput {
   /** Below this size a copy is cheaper. */
   private static final int LEAST_BYTES = 16 << 10;

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Collects items into batches that are bounded by count and by bytes. An item that exceeds the byte limit alone is a
- * batch of its own. Not thread-safe.
+ * Collects items into batches that are bounded by count and by bytes. An item that exceeds the byte
+ * limit alone is a batch of its own. Not thread-safe.
  *
  * @hidden
  */

@@ -95,8 +95,8 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the smallest key greater than every key with this prefix. If there is none, returns empty, which means "no
-   * end".
+   * Returns the smallest key greater than every key with this prefix. If there is none, returns
+   * empty, which means "no end".
    */
   public Bytes prefixEnd() {
     for (int i = array.length - 1; i >= 0; i--) {
@@ -137,7 +137,10 @@ public final class Bytes implements Comparable<Bytes> {
     return HexFormat.of().formatHex(array);
   }
 
-  /** Formats printable ASCII unchanged and every other byte as {@code \xNN}, for logs and error messages. */
+  /**
+   * Formats printable ASCII unchanged and every other byte as {@code \xNN}, for logs and error
+   * messages.
+   */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(array.length + 2);

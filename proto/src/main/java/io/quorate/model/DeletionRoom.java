@@ -14,7 +14,10 @@ public final class DeletionRoom {
 
   private DeletionRoom() {}
 
-  /** Returns the room of a store, at most {@link #AMPLE}. Half of the reserve is kept for the log, garbage collection and file compaction. */
+  /**
+   * Returns the room of a store, at most {@link #AMPLE}. Half of the reserve is kept for the log,
+   * garbage collection and file compaction.
+   */
   public static long of(long availableBytes, long reserveBytes) {
     return reserveBytes == 0
         ? AMPLE

@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Marks stores that an administrator removed permanently. Their regions continued without them, so such a store must
- * never serve or vote again. The mark is a store label, since every version of PD persists labels. Stateless.
+ * Marks stores that an administrator removed permanently. Their regions continued without them, so
+ * such a store must never serve or vote again. The mark is a store label, since every version of PD
+ * persists labels. Stateless.
  *
  * @hidden
  */

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets gRPC connect to every name that the system resolves. Its own resolver refuses those that are no host of a URI, such as the names
- * with an underscore that Docker Compose makes. Thread-safe.
+ * Lets gRPC connect to every name that the system resolves. Its own resolver refuses those that are
+ * no host of a URI, such as the names with an underscore that Docker Compose makes. Thread-safe.
  *
  * @hidden
  */

@@ -71,8 +71,8 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Returns whether the host stands for all addresses of this machine. A process can listen there, but no client can
-   * connect to it.
+   * Returns whether the host stands for all addresses of this machine. A process can listen there,
+   * but no client can connect to it.
    */
   public boolean isWildcard() {
     return WildcardHost.matches(host);

@@ -7,7 +7,8 @@ import java.time.Duration;
  * Defines when an idle connection is probed and closed.
  *
  * @param interval idle time before a probe, 1 s to 10 min
- * @param timeout time without a response to the probe after which the connection is closed, 500 ms to 10 min
+ * @param timeout time without a response to the probe after which the connection is closed, 500 ms
+ *     to 10 min
  */
 @Api
 public record KeepAlive(Duration interval, Duration timeout) {
@@ -23,22 +24,25 @@ public record KeepAlive(Duration interval, Duration timeout) {
   }
 
   /**
-   * Returns the defaults: a probe after 2 s, and a close 4 s later. So an unresponsive peer is replaced within 10 s,
-   * and a process may pause for 3 s.
+   * Returns the defaults: a probe after 2 s, and a close 4 s later. So an unresponsive peer is
+   * replaced within 10 s, and a process may pause for 3 s.
    */
   public static KeepAlive defaults() {
     return new KeepAlive(Duration.ofSeconds(2), Duration.ofSeconds(4));
   }
 
   /**
-   * Returns the timeout that a server applies to connections from clients. It is twice as long: a client may pause for
-   * longer than a server, and it loses its watches with the connection.
+   * Returns the timeout that a server applies to connections from clients. It is twice as long: a
+   * client may pause for longer than a server, and it loses its watches with the connection.
    */
   public Duration clientTimeout() {
     return timeout.multipliedBy(2);
   }
 
-  /** Creates a value from times that may be out of bounds: they are raised or lowered to the nearest bound. */
+  /**
+   * Creates a value from times that may be out of bounds: they are raised or lowered to the nearest
+   * bound.
+   */
   public static KeepAlive within(Duration interval, Duration timeout) {
     return new KeepAlive(nearest(INTERVAL_MIN, interval), nearest(TIMEOUT_MIN, timeout));
   }

@@ -3,7 +3,8 @@ package io.quorate.model;
 import io.quorate.api.Internal;
 
 /**
- * The first byte of every stored key. It separates system keys from user keys, so that users cannot access system keys.
+ * The first byte of every stored key. It separates system keys from user keys, so that users cannot
+ * access system keys.
  *
  * @hidden
  */

@@ -3,8 +3,9 @@ package io.quorate.model;
 import io.quorate.api.Internal;
 
 /**
- * Creates a placeholder address for a store whose own address was taken over by a new store. The domain {@code
- * .invalid} never resolves (RFC 6761), so no process connects to the new store instead of the old one. Stateless.
+ * Creates a placeholder address for a store whose own address was taken over by a new store. The
+ * domain {@code .invalid} never resolves (RFC 6761), so no process connects to the new store
+ * instead of the old one. Stateless.
  *
  * @hidden
  */

@@ -14,12 +14,16 @@ import io.quorate.proto.PlacementMember;
 @Internal
 public final class PlacementTraffic {
   /**
-   * HTTP/2 flow control window of a connection to PD. It arrives before the first call, so a server can choose the event loop by it.
-   * No library has this value as its default. A connection with another window is served, too, on the store's event loops.
+   * HTTP/2 flow control window of a connection to PD. It arrives before the first call, so a server
+   * can choose the event loop by it. No library has this value as its default. A connection with
+   * another window is served, too, on the store's event loops.
    */
   public static final int WINDOW_BYTES = (1 << 20) + 2381;
 
-  /** The same for a connection on which a server passes the requests of its clients to the peer port of another one. */
+  /**
+   * The same for a connection on which a server passes the requests of its clients to the peer port
+   * of another one.
+   */
   public static final int FORWARDING_WINDOW_BYTES = (8 << 20) + 2379;
 
   private static final Metadata.Key<String> TARGET =
@@ -34,7 +38,9 @@ public final class PlacementTraffic {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** Returns whether the call has passed {@link #fromPeer}. This does not authenticate the caller. */
+  /**
+   * Returns whether the call has passed {@link #fromPeer}. This does not authenticate the caller.
+   */
   public static boolean isFromPeer(Metadata headers) {
     return headers.containsKey(TARGET);
   }

@@ -15,60 +15,92 @@ public final class Protocol {
   public static final int VERSION = 1;
 
   /**
-   * Initial feature level of a new cluster. Commands of a higher level are not proposed before the cluster has reached
-   * it.
+   * Initial feature level of a new cluster. Commands of a higher level are not proposed before the
+   * cluster has reached it.
    */
   public static final int FEATURE_LEVEL = 1;
 
   /**
-   * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
-   * it. {@code docs/upgrade.md} lists what each level adds.
+   * Highest feature level that this build supports. The cluster's level rises to it once all
+   * placement drivers and stores support it. {@code docs/upgrade.md} lists what each level adds.
    */
   public static final int FEATURE_LEVEL_MAX = 11;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
 
-  /** Feature level from which stores keep new log entries in files of their own, which older builds cannot read. */
+  /**
+   * Feature level from which stores keep new log entries in files of their own, which older builds
+   * cannot read.
+   */
   public static final int SEGMENTED_LOG = 4;
 
-  /** Feature level from which regions evaluate times to live of keys, updates of numbers, appends and blind writes. */
+  /**
+   * Feature level from which regions evaluate times to live of keys, updates of numbers, appends
+   * and blind writes.
+   */
   public static final int KEY_OPERATIONS = 5;
 
-  /** Feature level from which stores keep the newest version of each key in an index, which older builds would not update. */
+  /**
+   * Feature level from which stores keep the newest version of each key in an index, which older
+   * builds would not update.
+   */
   public static final int HEAD_INDEX = 6;
 
-  /** Feature level from which stores keep short newest versions only in that index, and long values in blob files. */
+  /**
+   * Feature level from which stores keep short newest versions only in that index, and long values
+   * in blob files.
+   */
   public static final int VERSIONS_IN_PLACE = 10;
 
   /** Feature level from which regions accept range locks and imports. */
   public static final int WHOLE_RANGES = 6;
 
-  /** Feature level from which a retried write is recognized until the GC safe point, however many revisions have passed. */
+  /**
+   * Feature level from which a retried write is recognized until the GC safe point, however many
+   * revisions have passed.
+   */
   public static final int LASTING_RETRIES = 7;
 
   /** Feature level from which a put or an update of a number can keep the deadline of its key. */
   public static final int KEPT_DEADLINES = 8;
 
-  /** Feature level from which garbage collection also removes what was replaced at the GC safe point. */
+  /**
+   * Feature level from which garbage collection also removes what was replaced at the GC safe
+   * point.
+   */
   public static final int GC_AT_SAFE_POINT = 8;
 
-  /** A reservation ends this long after its last renewal. So a client that dies with one delays others by at most this time. */
+  /**
+   * A reservation ends this long after its last renewal. So a client that dies with one delays
+   * others by at most this time.
+   */
   public static final int MAX_RESERVATION_MILLIS = 3000;
 
-  /** Feature level from which a revocation closes its lease in all regions before it deletes a key. */
+  /**
+   * Feature level from which a revocation closes its lease in all regions before it deletes a key.
+   */
   public static final int CLOSED_LEASES = 8;
 
-  /** Feature level from which a put of a transaction can keep the lease of its key without naming it. */
+  /**
+   * Feature level from which a put of a transaction can keep the lease of its key without naming
+   * it.
+   */
   public static final int KEPT_LEASES = 9;
 
-  /** Feature level from which a deleted range gets its tombstones in short steps, which may begin at any of its keys. */
+  /**
+   * Feature level from which a deleted range gets its tombstones in short steps, which may begin at
+   * any of its keys.
+   */
   public static final int SHORT_DELETION_STEPS = 9;
 
   /** Feature level from which the cluster can have namespaces and quotas. */
   public static final int NAMESPACES = 10;
 
-  /** Feature level from which a write may exceed {@link #MAX_REQUEST_BYTES}. Older builds may be unable to receive its log entry. */
+  /**
+   * Feature level from which a write may exceed {@link #MAX_REQUEST_BYTES}. Older builds may be
+   * unable to receive its log entry.
+   */
   public static final int LARGE_REQUESTS = 10;
 
   /** Feature level from which stores send each other the remaining times of leases. */
@@ -77,25 +109,40 @@ public final class Protocol {
   /** Feature level from which a store coordinates a transaction for a client. */
   public static final int DELEGATED_TXNS = 10;
 
-  /** Feature level from which namespaces have identities, new names, a root from the start and further limits. */
+  /**
+   * Feature level from which namespaces have identities, new names, a root from the start and
+   * further limits.
+   */
   public static final int NAMESPACE_ISOLATION = 11;
 
-  /** Feature level from which the checksum of a region also covers its leases, changes and retry records. */
+  /**
+   * Feature level from which the checksum of a region also covers its leases, changes and retry
+   * records.
+   */
   public static final int FULL_CHECKSUMS = 11;
 
   /** Feature level from which PD records the servers, so that etcd's member API can change them. */
   public static final int SERVER_MEMBERS = 11;
 
-  /** Feature level from which PD recognizes the retry of a change of users or roles after further changes. */
+  /**
+   * Feature level from which PD recognizes the retry of a change of users or roles after further
+   * changes.
+   */
   public static final int EARLIER_AUTH_NONCES = 11;
 
-  /** Feature level from which the read locks of a user without the write permission yield to writers. */
+  /**
+   * Feature level from which the read locks of a user without the write permission yield to
+   * writers.
+   */
   public static final int YIELDING_LOCKS = 11;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 
-  /** A region that owns more leases is split between their ids. Regions with more than half as many together are not merged. */
+  /**
+   * A region that owns more leases is split between their ids. Regions with more than half as many
+   * together are not merged.
+   */
   public static final int MAX_LEASES_PER_REGION = 10_000;
 
   /** Name of the GC barrier that a restore holds. Restored keys do not expire while it exists. */
@@ -110,14 +157,18 @@ public final class Protocol {
   /** etcd's default limit of operations in one branch of a transaction (DefaultMaxTxnOps). */
   public static final int MAX_TXN_OPERATIONS = 128;
 
-  /** Room for the revisions, version and lease that a restored key carries in addition to the put that stored it. */
+  /**
+   * Room for the revisions, version and lease that a restored key carries in addition to the put
+   * that stored it.
+   */
   public static final int RESTORE_OVERHEAD_BYTES = 256;
 
   private Protocol() {}
 
   /**
-   * Returns the size of a request that counts against the request limit. Every key that a put can store can also be
-   * put again by another client, and be restored. Reads do not count, so that a long key stays readable under a lower limit.
+   * Returns the size of a request that counts against the request limit. Every key that a put can
+   * store can also be put again by another client, and be restored. Reads do not count, so that a
+   * long key stays readable under a lower limit.
    */
   public static int countedBytes(Request request) {
     return switch (request.getBodyCase()) {

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of keys that consists of ranges. Ranges that overlap or touch are merged. Threads may share it only for reading.
+ * A set of keys that consists of ranges. Ranges that overlap or touch are merged. Threads may share
+ * it only for reading.
  *
  * @hidden
  */
@@ -52,7 +53,10 @@ public final class RangeSet {
     return below != null && below.getValue().contains(range);
   }
 
-  /** Returns the ranges of the keys from the given one on that the set does not contain, in key order. */
+  /**
+   * Returns the ranges of the keys from the given one on that the set does not contain, in key
+   * order.
+   */
   public List<KeyRange> gapsFrom(Bytes first) {
     List<KeyRange> gaps = new ArrayList<>();
     Bytes from = first;

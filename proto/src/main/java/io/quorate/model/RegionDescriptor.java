@@ -24,7 +24,10 @@ public record RegionDescriptor(RegionId id, KeyRange range, RegionEpoch epoch, L
     return peers.stream().filter(peer -> peer.store().equals(store)).findFirst();
   }
 
-  /** Returns whether both regions have voters on the same stores and no learners. Only then may they be merged. */
+  /**
+   * Returns whether both regions have voters on the same stores and no learners. Only then may they
+   * be merged.
+   */
   public boolean isAlignedWith(RegionDescriptor other) {
     return stores().equals(other.stores())
         && peers.stream().allMatch(peer -> peer.role() == PeerRole.VOTER)

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Errors of routing and availability. They contain no information about the data. All except {@link Indeterminate}
- * guarantee that the request had no effect.
+ * Errors of routing and availability. They contain no information about the data. All except
+ * {@link Indeterminate} guarantee that the request had no effect.
  */
 @Api
 public sealed interface RegionError {
@@ -21,8 +21,8 @@ public sealed interface RegionError {
   record NotLeader(RegionId region, Optional<Peer> leader, String message) implements RegionError {}
 
   /**
-   * The region no longer covers the requested range, or has another epoch. Contains the regions that now cover the
-   * range.
+   * The region no longer covers the requested range, or has another epoch. Contains the regions
+   * that now cover the range.
    */
   record EpochMismatch(List<RegionDescriptor> current, String message) implements RegionError {
     public EpochMismatch {

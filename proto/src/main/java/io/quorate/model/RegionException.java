@@ -3,8 +3,8 @@ package io.quorate.model;
 import io.quorate.api.Internal;
 
 /**
- * Passes a {@link RegionError} through futures. It has no stack trace, since it is a regular response and created
- * often.
+ * Passes a {@link RegionError} through futures. It has no stack trace, since it is a regular
+ * response and created often.
  *
  * @hidden
  */

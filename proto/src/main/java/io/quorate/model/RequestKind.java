@@ -4,8 +4,8 @@ import io.quorate.api.Internal;
 import io.quorate.proto.Request;
 
 /**
- * Classifies each request to a region, for the SDK, the store and the region alike. A new kind of request does not
- * compile before it has a row here.
+ * Classifies each request to a region, for the SDK, the store and the region alike. A new kind of
+ * request does not compile before it has a row here.
  *
  * @hidden
  */

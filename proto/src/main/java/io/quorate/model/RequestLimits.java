@@ -5,12 +5,11 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.proto.ReportedLimits;
 
 /**
- * The largest request that a store or a cluster accepts. The limits apply when a request arrives, never to logged commands or
- * stored data.
+ * The largest request that a store or a cluster accepts. The limits apply when a request arrives,
+ * never to logged commands or stored data.
  *
  * @param bytes {@code --max-request-bytes}
  * @param txnOperations {@code --max-txn-ops}
- *
  * @hidden
  */
 @Internal
@@ -19,7 +18,10 @@ public record RequestLimits(int bytes, int txnOperations) {
   public static final RequestLimits DEFAULT =
       new RequestLimits(Protocol.MAX_REQUEST_BYTES, Protocol.MAX_TXN_OPERATIONS);
 
-  /** No store accepts more. Everything that carries stored data has room for these limits, whatever is configured. */
+  /**
+   * No store accepts more. Everything that carries stored data has room for these limits, whatever
+   * is configured.
+   */
   public static final RequestLimits HIGHEST =
       new RequestLimits(RequestMemory.MAX_REQUEST_BYTES, 20_000);
 
@@ -61,7 +63,10 @@ public record RequestLimits(int bytes, int txnOperations) {
     return bytes > DEFAULT.bytes ? Protocol.LARGE_REQUESTS : Protocol.FEATURE_LEVEL;
   }
 
-  /** Returns the limits for a request whose keys have received the prefix of a namespace after its size was checked. */
+  /**
+   * Returns the limits for a request whose keys have received the prefix of a namespace after its
+   * size was checked.
+   */
   public RequestLimits withRoomForPrefixes() {
     return new RequestLimits(bytes + (2 << 20), txnOperations);
   }

@@ -2,7 +2,10 @@ package io.quorate.model;
 
 import io.quorate.api.Api;
 
-/** Builds the keys of appends: a prefix and a revision in 19 decimal digits. Their order is that of the revisions. Pure. */
+/**
+ * Builds the keys of appends: a prefix and a revision in 19 decimal digits. Their order is that of
+ * the revisions. Pure.
+ */
 @Api
 public final class SequentialKeys {
   private static final int DIGITS = 19;

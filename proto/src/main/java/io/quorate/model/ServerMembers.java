@@ -14,18 +14,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lists the members of etcd's API. A member is a server that PD has recorded, or else a store. Pure.
+ * Lists the members of etcd's API. A member is a server that PD has recorded, or else a store.
+ * Pure.
  *
  * @hidden
  */
 @Internal
 public final class ServerMembers {
-  /** Label of a store that runs in a server, with the server's name. Such a store also serves the SDK on its peer port. */
+  /**
+   * Label of a store that runs in a server, with the server's name. Such a store also serves the
+   * SDK on its peer port.
+   */
   public static final String LABEL = "quorate-server";
 
   private ServerMembers() {}
 
-  /** Same as {@link #of(ListStoresResponse, String)}, for callers that do not need the schemes of the URLs. */
+  /**
+   * Same as {@link #of(ListStoresResponse, String)}, for callers that do not need the schemes of
+   * the URLs.
+   */
   public static List<ServerMember> of(ListStoresResponse cluster) {
     return of(cluster, "http");
   }
@@ -56,7 +63,10 @@ public final class ServerMembers {
     return members;
   }
 
-  /** A server registers its new store before itself. Meanwhile that store is no second member at the same address. */
+  /**
+   * A server registers its new store before itself. Meanwhile that store is no second member at the
+   * same address.
+   */
   private static boolean continuesMember(StoreDescriptor store, ListStoresResponse cluster) {
     return store.containsLabels(LABEL)
         && cluster.getServersList().stream()

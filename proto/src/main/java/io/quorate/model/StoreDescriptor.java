@@ -22,9 +22,10 @@ public record StoreDescriptor(
     Map<String, String> labels,
     State state) {
   /**
-   * {@code DISCONNECTED} stores sent no heartbeat for a short time, {@code DOWN} ones for so long that their replicas
-   * are replaced. A {@code DRAINING} store is being emptied, and a {@code RETIRED} one has left the cluster. {@code
-   * MAINTENANCE} moves leaders away and keeps the replicas.
+   * {@code DISCONNECTED} stores sent no heartbeat for a short time, {@code DOWN} ones for so long
+   * that their replicas are replaced. A {@code DRAINING} store is being emptied, and a
+   * {@code RETIRED} one has left the cluster. {@code MAINTENANCE} moves leaders away and keeps the
+   * replicas.
    */
   public enum State {
     UP,

@@ -9,14 +9,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Validates a transaction without data, as etcd does (etcd server/etcdserver/api/v3rpc/key.go, checkTxnRequest and checkIntervals).
- * The SDK and the regions each describe their own types in a subclass, so that a transaction is refused alike in one region and over
- * several. Stateless.
+ * Validates a transaction without data, as etcd does (etcd server/etcdserver/api/v3rpc/key.go,
+ * checkTxnRequest and checkIntervals). The SDK and the regions each describe their own types in a
+ * subclass, so that a transaction is refused alike in one region and over several. Stateless.
  *
  * @param <T> transaction
  * @param <O> operation of a branch
  * @param <R> refusal
- *
  * @hidden
  */
 @Internal
@@ -75,7 +74,9 @@ public abstract class TxnValidation<T, O, R> {
             : Optional.empty());
   }
 
-  /** The size of the largest list at each nesting level reduces the limit for the levels below it. */
+  /**
+   * The size of the largest list at each nesting level reduces the limit for the levels below it.
+   */
   private Optional<R> checkLevel(T txn, int budget) {
     int largest = largestList(txn);
     if (largest > budget) {
@@ -110,7 +111,9 @@ public abstract class TxnValidation<T, O, R> {
     return all;
   }
 
-  /** Keys put and ranges deleted on one path. Detects a key that is put twice, or put and deleted. */
+  /**
+   * Keys put and ranges deleted on one path. Detects a key that is put twice, or put and deleted.
+   */
   private static final class Writes {
     private final TreeSet<Bytes> puts = new TreeSet<>();
     private final RangeSet deletes = new RangeSet();
@@ -126,7 +129,10 @@ public abstract class TxnValidation<T, O, R> {
       deletes.add(range);
     }
 
-    /** Adds two branches of which only one will run. They clash with the operations so far, but not with each other. */
+    /**
+     * Adds two branches of which only one will run. They clash with the operations so far, but not
+     * with each other.
+     */
     void either(Writes left, Writes right) {
       clash |= clashes(left) || clashes(right);
       for (Writes branch : List.of(left, right)) {

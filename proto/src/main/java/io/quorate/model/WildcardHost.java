@@ -6,8 +6,8 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes hosts that stand for all addresses of a machine. A process can listen there, but no client can connect to
- * them. Stateless.
+ * Recognizes hosts that stand for all addresses of a machine. A process can listen there, but no
+ * client can connect to them. Stateless.
  *
  * @hidden
  */
@@ -19,8 +19,8 @@ public final class WildcardHost {
   private WildcardHost() {}
 
   /**
-   * Returns whether the host is a wildcard in any notation: {@code 0.0.0.0}, {@code 0}, {@code ::}, {@code ::0}, {@code
-   * *}.
+   * Returns whether the host is a wildcard in any notation: {@code 0.0.0.0}, {@code 0}, {@code ::},
+   * {@code ::0}, {@code *}.
    *
    * @param host an IPv6 address is given without brackets
    */

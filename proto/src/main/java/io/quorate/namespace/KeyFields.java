@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Says which fields of the stores' protocol hold keys. A {@code bytes} field that is not listed here is an error, so a new
- * one cannot pass between namespaces unnoticed. Thread-safe.
+ * Says which fields of the stores' protocol hold keys. A {@code bytes} field that is not listed
+ * here is an error, so a new one cannot pass between namespaces unnoticed. Thread-safe.
  */
 final class KeyFields {
   /** The meaning of a field. */

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * Converts between the keys that the clients of a namespace see and the stored ones. Immutable.
  *
- * <p>{@code default} needs this only in its last region. Its reserved keys all become {@link NamespaceKeys#RESERVED}, which
- * is never written, so they read as absent.
+ * <p>{@code default} needs this only in its last region. Its reserved keys all become
+ * {@link NamespaceKeys#RESERVED}, which is never written, so they read as absent.
  */
 @Internal
 public final class KeyMapping {
@@ -65,7 +65,10 @@ public final class KeyMapping {
     return range.contains(key) ? key.slice(range.start().length(), key.length()) : Bytes.EMPTY;
   }
 
-  /** Returns the message of an error, whose regions name stored keys, with the keys as clients see them. */
+  /**
+   * Returns the message of an error, whose regions name stored keys, with the keys as clients see
+   * them.
+   */
   public String visible(String message) {
     String own = namespace == NamespaceKeys.DEFAULT
         ? message

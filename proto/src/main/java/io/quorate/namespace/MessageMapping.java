@@ -70,7 +70,8 @@ public record MessageMapping(KeyMapping keys) {
   /**
    * Returns the response as the client sees it.
    *
-   * @param mapped whether the mapping {@linkplain KeyMapping#appliesTo applies to} the region; an error may name others
+   * @param mapped whether the mapping {@linkplain KeyMapping#appliesTo applies to} the region; an
+   *     error may name others
    */
   public Response visible(Response response, boolean mapped) {
     if (response.hasRegionError()) {

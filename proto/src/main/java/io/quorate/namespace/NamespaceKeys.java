@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 /**
  * Places namespaces in the stored keyspace. Pure.
  *
- * <p>The keys of a namespace have a prefix: nine bytes {@code ff}, {@code ns}, and its id in four bytes. The keys of
- * {@code default} have none. Regions are split at these prefixes, so the start of a region says
- * whose it is. Only the emptied regions of a dropped namespace are merged over one. Until the first such split, {@code default} has all keys.
+ * <p>The keys of a namespace have a prefix: nine bytes {@code ff}, {@code ns}, and its id in four
+ * bytes. The keys of {@code default} have none. Regions are split at these prefixes, so the start
+ * of a region says whose it is. Only the emptied regions of a dropped namespace are merged over
+ * one. Until the first such split, {@code default} has all keys.
  *
  * @hidden
  */
@@ -21,7 +22,9 @@ public final class NamespaceKeys {
 
   public static final String DEFAULT_NAME = "default";
 
-  /** The first key that {@code default} loses with the first namespace. It is above every lease id. */
+  /**
+   * The first key that {@code default} loses with the first namespace. It is above every lease id.
+   */
   public static final Bytes RESERVED = Bytes.fromHex("ff".repeat(9));
 
   private static final Bytes MARK = RESERVED.concat(Bytes.utf8("ns"));
@@ -37,7 +40,10 @@ public final class NamespaceKeys {
             Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(namespace).array()));
   }
 
-  /** Returns the stored keys of a namespace. Those of {@code default} end where the first other one begins. */
+  /**
+   * Returns the stored keys of a namespace. Those of {@code default} end where the first other one
+   * begins.
+   */
   public static KeyRange range(int namespace) {
     return KeyRange.of(prefix(namespace), prefix(namespace + 1));
   }
@@ -59,7 +65,10 @@ public final class NamespaceKeys {
     return key.length() == PREFIX_BYTES && ofKey(key) != DEFAULT;
   }
 
-  /** Returns whether this is the region after the last namespace, from which new ones are split. It serves no request. */
+  /**
+   * Returns whether this is the region after the last namespace, from which new ones are split. It
+   * serves no request.
+   */
   public static boolean isUnused(KeyRange region) {
     return region.isUnbounded() && of(region) != DEFAULT;
   }
@@ -74,7 +83,9 @@ public final class NamespaceKeys {
     return isBoundary(region.end()) && of(region) == DEFAULT;
   }
 
-  /** Returns whether an ordinary split at this key leaves both parts in the namespace of the region. */
+  /**
+   * Returns whether an ordinary split at this key leaves both parts in the namespace of the region.
+   */
   public static boolean maySplit(KeyRange region, Bytes key) {
     return serves(region, ofKey(key)) && !(endsDefault(region) && key.compareTo(RESERVED) >= 0);
   }

@@ -28,7 +28,10 @@ public final class NamespaceSizes {
         .orElse(0);
   }
 
-  /** Returns the value of {@link #stored} at which further keys would be refused; empty without a quota. */
+  /**
+   * Returns the value of {@link #stored} at which further keys would be refused; empty without a
+   * quota.
+   */
   public static OptionalLong storedLimit(NamespaceStatus status) {
     long live = NamespaceTable.quota(status.getInfo());
     return LongStream.of(

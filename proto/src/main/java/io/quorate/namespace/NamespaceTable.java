@@ -48,7 +48,10 @@ public final class NamespaceTable {
     return set > 0 ? set : info.getBackendQuotaBytes();
   }
 
-  /** Returns the size up to which the users, roles and permissions of a namespace other than {@code default} may grow. */
+  /**
+   * Returns the size up to which the users, roles and permissions of a namespace other than
+   * {@code default} may grow.
+   */
   public static long authQuota(NamespaceInfo info) {
     long set = info.getSettings().getAuthQuotaBytes();
     return set > 0 ? set : DEFAULT_AUTH_QUOTA_BYTES;
@@ -91,7 +94,10 @@ public final class NamespaceTable {
         : find(name.substring(0, slash)).filter(info -> info.getId() != NamespaceKeys.DEFAULT);
   }
 
-  /** Returns whether the namespace has existed and never will again. An outdated table never says so wrongly. */
+  /**
+   * Returns whether the namespace has existed and never will again. An outdated table never says so
+   * wrongly.
+   */
   public boolean isDropped(int id) {
     return id > 0 && id <= lastId && !byId.containsKey(id);
   }

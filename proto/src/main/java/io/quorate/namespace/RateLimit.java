@@ -5,10 +5,11 @@ import io.quorate.api.Internal;
 import io.quorate.concurrent.TokenBucket;
 
 /**
- * The rate limit of one namespace in one process, with a burst of one second. A request costs one token, and one for each 4
- * KiB of it and of its response. Callers pass the time. Thread-safe.
+ * The rate limit of one namespace in one process, with a burst of one second. A request costs one
+ * token, and one for each 4 KiB of it and of its response. Callers pass the time. Thread-safe.
  *
- * <p>Small requests wait only for other small ones: Kubernetes renews its leadership by ordinary transactions.
+ * <p>Small requests wait only for other small ones: Kubernetes renews its leadership by ordinary
+ * transactions.
  */
 @Internal
 public final class RateLimit {
@@ -25,7 +26,8 @@ public final class RateLimit {
   private long rate;
 
   /**
-   * Returns how long a request must wait, in nanoseconds. Takes its tokens unless that is more than {@code maxWait}.
+   * Returns how long a request must wait, in nanoseconds. Takes its tokens unless that is more than
+   * {@code maxWait}.
    *
    * @param perSecond the current limit, above 0; a change forgives all debts
    */

@@ -12,18 +12,25 @@ import io.quorate.proto.NamespaceInfo;
 import java.util.Optional;
 
 /**
- * The namespace of a call. An operator is root of {@code default} or a process of the cluster, and may select any namespace.
+ * The namespace of a call. An operator is root of {@code default} or a process of the cluster, and
+ * may select any namespace.
  *
  * @param caller a user of the namespace, or an operator
  * @param refusal why the call must not be served
  */
 @Internal
 public record Selection(int namespace, Principal caller, Optional<AuthError> refusal) {
-  /** Header with the id of a namespace. It grants nothing: the caller must be an operator or a user of that namespace. */
+  /**
+   * Header with the id of a namespace. It grants nothing: the caller must be an operator or a user
+   * of that namespace.
+   */
   public static final Metadata.Key<String> HEADER =
       Metadata.Key.of("quorate-namespace", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Header of a store's own client, whose requests still reach a dropped namespace to empty it. It grants no permission. */
+  /**
+   * Header of a store's own client, whose requests still reach a dropped namespace to empty it. It
+   * grants no permission.
+   */
   public static final Metadata.Key<String> CLEANER =
       Metadata.Key.of("quorate-cleaner", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -75,7 +82,10 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
     return name.substring(name.indexOf('/') + 1);
   }
 
-  /** Returns whether a name has the form {@code NAMESPACE/USER} in a cluster with namespaces, and is no user of {@code default}. */
+  /**
+   * Returns whether a name has the form {@code NAMESPACE/USER} in a cluster with namespaces, and is
+   * no user of {@code default}.
+   */
   public static boolean isQualified(String name, NamespaceTable table, AuthImage ofDefault) {
     return table.lastId() > 0 && name.contains("/") && !ofDefault.users().containsKey(name);
   }
@@ -101,7 +111,10 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
         : refused(AuthError.NAMESPACE_NOT_FOUND);
   }
 
-  /** Selects the namespace of a call on the port of a namespace. Users of {@code default} mean nothing there. Pure. */
+  /**
+   * Selects the namespace of a call on the port of a namespace. Users of {@code default} mean
+   * nothing there. Pure.
+   */
   public static Selection onPort(
       Principal caller, int port, NamespaceTable table, AuthImage ofDefault) {
     Optional<NamespaceInfo> served = table.onPort(port);
@@ -139,12 +152,18 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
     return accepted(NamespaceKeys.DEFAULT, caller);
   }
 
-  /** Returns whether an operator has selected the namespace by the header. Only for a port that all namespaces share. */
+  /**
+   * Returns whether an operator has selected the namespace by the header. Only for a port that all
+   * namespaces share.
+   */
   public boolean isByOperator() {
     return caller.namespace() != namespace;
   }
 
-  /** Returns the end of a line of the audit log; empty in {@code default}. A gateway calls for a tenant, not for the operator. */
+  /**
+   * Returns the end of a line of the audit log; empty in {@code default}. A gateway calls for a
+   * tenant, not for the operator.
+   */
   public String logFields() {
     return namespace == NamespaceKeys.DEFAULT
         ? ""

@@ -22,7 +22,10 @@ public interface Tenants {
    */
   String of(Principal caller, String client);
 
-  /** Returns the shares in a namespace. All clients of another one than {@code default} have one share. */
+  /**
+   * Returns the shares in a namespace. All clients of another one than {@code default} have one
+   * share.
+   */
   default Tenants in(int namespace) {
     String name = "namespace " + namespace;
     return namespace == NamespaceKeys.DEFAULT ? this : (caller, client) -> name;

@@ -19,7 +19,8 @@ public interface RequestTracer {
    * Begins a span.
    *
    * @param operation name of the span
-   * @param parent W3C traceparent that came with the request; empty: the span of the calling thread is the parent, if there is one
+   * @param parent W3C traceparent that came with the request; empty: the span of the calling thread
+   *     is the parent, if there is one
    */
   Span begin(Side side, String operation, String parent);
 

@@ -12,7 +12,8 @@ import io.quorate.trace.RequestTracer.Side;
 import io.quorate.trace.RequestTracer.Span;
 
 /**
- * Makes a span of each call whose caller traces it: such a call has the header {@code traceparent}. Thread-safe.
+ * Makes a span of each call whose caller traces it: such a call has the header {@code traceparent}.
+ * Thread-safe.
  *
  * @hidden
  */

@@ -12,7 +12,10 @@ import com.tngtech.archunit.lang.ArchRule;
     packages = "io.quorate",
     importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.WithoutGenerated.class})
 class LayersTest {
-  /** Generated classes are compiled before all others, so they are part of no cycle with these. They take most of the time of an import. */
+  /**
+   * Generated classes are compiled before all others, so they are part of no cycle with these. They
+   * take most of the time of an import.
+   */
   static final class WithoutGenerated implements ImportOption {
     @Override
     public boolean includes(Location location) {

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Compares with a set of numbers. The key of the number 0 is the empty one; {@link #END} stands for no bound. */
+/**
+ * Compares with a set of numbers. The key of the number 0 is the empty one; {@link #END} stands for
+ * no bound.
+ */
 class RangeSetTest {
   private static final int END = 24;
 

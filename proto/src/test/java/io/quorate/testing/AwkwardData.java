@@ -50,8 +50,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
- * Data on which copies have failed. It is written and read through etcd's API, so it fits into etcd and into Quorate.
- * Not thread-safe.
+ * Data on which copies have failed. It is written and read through etcd's API, so it fits into etcd
+ * and into Quorate. Not thread-safe.
  */
 public final class AwkwardData {
   /** Keys at which a cluster can be split, so that each kind of data lies in several regions. */
@@ -185,7 +185,10 @@ public final class AwkwardData {
     }
   }
 
-  /** Adds the users {@code root} and {@link #USER}, and a user without a password, all without roles. */
+  /**
+   * Adds the users {@code root} and {@link #USER}, and a user without a password, all without
+   * roles.
+   */
   public AwkwardData addUsers() {
     auth()
         .userAdd(AuthUserAddRequest.newBuilder()
@@ -273,7 +276,10 @@ public final class AwkwardData {
     return file;
   }
 
-  /** Reads the current content, without the keys and the short leases that the tools create for themselves. */
+  /**
+   * Reads the current content, without the keys and the short leases that the tools create for
+   * themselves.
+   */
   public Content read() {
     Map<Long, Long> leases = new TreeMap<>();
     LeaseGrpc.LeaseBlockingStub stub = LeaseGrpc.newBlockingStub(channel);

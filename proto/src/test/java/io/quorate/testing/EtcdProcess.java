@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Real etcd server with one member on local ports, from the package {@code etcd-server}. Owned by one test. */
+/**
+ * Real etcd server with one member on local ports, from the package {@code etcd-server}. Owned by
+ * one test.
+ */
 public final class EtcdProcess implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 

@@ -9,7 +9,10 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
-/** Observes calls of {@code FileChannel.force}. A test that kills a process cannot notice a missing one, since the kernel keeps the data. */
+/**
+ * Observes calls of {@code FileChannel.force}. A test that kills a process cannot notice a missing
+ * one, since the kernel keeps the data.
+ */
 public final class FileSyncs {
   /** Code that writes files. */
   public interface Action {

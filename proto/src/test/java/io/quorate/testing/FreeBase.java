@@ -7,20 +7,21 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Finds base ports for servers of tests. The next thirty ports are free at that moment. They are below those that the system assigns, so no
- * other socket receives one before its server binds it.
+ * Finds base ports for servers of tests. The next thirty ports are free at that moment. They are
+ * below those that the system assigns, so no other socket receives one before its server binds it.
  */
 public final class FreeBase {
-  private static final String RESTRICTED = "quorate.test.ports";
-  private static final int LOWEST = Integer.getInteger(RESTRICTED, 20_000);
-  private static final int PORTS = Integer.getInteger(RESTRICTED) == null ? 12_000 : 1_000;
+  private static final int LOWEST = 20_000;
+  private static final int PORTS = 12_000;
 
-  /** Ports are taken in turn, since those of a concurrent test are free while its server is down. */
+  /**
+   * Ports are taken in turn, since those of a concurrent test are free while its server is down.
+   */
   private static int next = ThreadLocalRandom.current().nextInt(PORTS);
 
   private FreeBase() {}
 
-  /** The property {@code quorate.test.ports} restricts the search to the thousand ports from its value. */
+  /** Returns the first of thirty free ports. */
   public static int port() {
     return port(30);
   }

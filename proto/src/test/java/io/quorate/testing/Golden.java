@@ -14,8 +14,8 @@ import org.junit.jupiter.api.DynamicTest;
 
 /**
  * Compares stored formats with the bytes that earlier builds wrote. A module keeps these in
- * {@code src/test/resources/golden/level-N.txt}: one sample per line, under the feature level that introduced it. Lines
- * are added and never changed.
+ * {@code src/test/resources/golden/level-N.txt}: one sample per line, under the feature level that
+ * introduced it. Lines are added and never changed.
  */
 public final class Golden {
   private static final Path DIRECTORY = Path.of("src/test/resources/golden");

@@ -6,7 +6,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A value of a stored format for {@link Golden}. Give all its fields different values, so that a swap of two is noticed.
+ * A value of a stored format for {@link Golden}. Give all its fields different values, so that a
+ * swap of two is noticed.
  */
 public record GoldenSample(
     String name, Object value, Supplier<byte[]> writer, Optional<Function<byte[], ?>> reader) {

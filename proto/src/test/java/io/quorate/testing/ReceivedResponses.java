@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the messages of a stream for a test. gRPC's threads add them, and the test's thread takes them one by one.
+ * Collects the messages of a stream for a test. gRPC's threads add them, and the test's thread
+ * takes them one by one.
  */
 public final class ReceivedResponses<T> implements StreamObserver<T> {
   private static final long TIMEOUT_SECONDS = 60;

@@ -15,9 +15,10 @@ import org.junit.jupiter.params.support.AnnotationConsumer;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
- * Runs a test with each of n fixed values of {@code long seed}, so that builds of the same sources have the same
- * result. {@code -Dseed=S} repeats only seed S. {@code -Dseeds=N} is for long runs: N fixed seeds and one random seed.
- * With {@code -Dseeds.from=M}, only the N seeds from M on are used, so that a long run can be divided.
+ * Runs a test with each of n fixed values of {@code long seed}, so that builds of the same sources
+ * have the same result. {@code -Dseed=S} repeats only seed S. {@code -Dseeds=N} is for long runs: N
+ * fixed seeds and one random seed. With {@code -Dseeds.from=M}, only the N seeds from M on are
+ * used, so that a long run can be divided.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
 /**
- * Forwards TCP connections on the loopback interface until {@link #silence} is called. Then it drops all bytes of the
- * existing connections in both directions and keeps their sockets open. A network that loses packets without a reset
- * behaves in the same way. Thread-safe.
+ * Forwards TCP connections on the loopback interface until {@link #silence} is called. Then it
+ * drops all bytes of the existing connections in both directions and keeps their sockets open. A
+ * network that loses packets without a reset behaves in the same way. Thread-safe.
  */
 public final class SilentProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 << 10;

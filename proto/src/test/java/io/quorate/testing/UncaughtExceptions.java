@@ -8,10 +8,11 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Reports an uncaught exception of any thread as a failure of the next test class that ends. JUnit registers it in every module that
- * uses this package.
+ * Reports an uncaught exception of any thread as a failure of the next test class that ends. JUnit
+ * registers it in every module that uses this package.
  *
- * <p>Awaitility's own handler is disabled, since it notices an exception only if some test is waiting at that moment.
+ * <p>Awaitility's own handler is disabled, since it notices an exception only if some test is
+ * waiting at that moment.
  */
 public final class UncaughtExceptions implements BeforeAllCallback, AfterAllCallback {
   private static final AtomicReference<@Nullable AssertionError> FIRST = new AtomicReference<>();

@@ -6,7 +6,8 @@ public interface EventHandler<T> {
    * Handles one event.
    *
    * @param sequence number of the event in this ring, from 0
-   * @param endOfBatch whether no further event is available, so that batched work must be completed now
+   * @param endOfBatch whether no further event is available, so that batched work must be completed
+   *     now
    */
   void onEvent(T event, long sequence, boolean endOfBatch) throws Exception;
 }

@@ -5,8 +5,9 @@ import io.quorate.raft.mailbox.Mailbox;
 import io.quorate.raft.mailbox.StandIn;
 
 /**
- * Publishes events to an {@link EventQueue}. Created by {@link com.lmax.disruptor.dsl.Disruptor}. Thread-safe. {@link
- * #tryPublishEvent} respects the ring's size; {@link #publishEvent} may exceed it up to the mailbox's hard limit.
+ * Publishes events to an {@link EventQueue}. Created by {@link com.lmax.disruptor.dsl.Disruptor}.
+ * Thread-safe. {@link #tryPublishEvent} respects the ring's size; {@link #publishEvent} may exceed
+ * it up to the mailbox's hard limit.
  */
 public final class RingBuffer<E> implements StandIn {
   private final EventFactory<E> factory;
@@ -22,8 +23,8 @@ public final class RingBuffer<E> implements StandIn {
   }
 
   /**
-   * Publishes an event without blocking. jraft calls this method under its node's lock (FSMCallerImpl), which the
-   * handler may need.
+   * Publishes an event without blocking. jraft calls this method under its node's lock
+   * (FSMCallerImpl), which the handler may need.
    *
    * @throws IllegalStateException if the hard limit is reached
    */

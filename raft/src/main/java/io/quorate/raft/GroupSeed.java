@@ -1,8 +1,8 @@
 package io.quorate.raft;
 
 /**
- * The initial state of a group. Its log begins after this position. So an empty replica that is added later receives a
- * snapshot and never replays the log from nothing.
+ * The initial state of a group. Its log begins after this position. So an empty replica that is
+ * added later receives a snapshot and never replays the log from nothing.
  *
  * @param group the new group
  * @param index at least 1; the same on all its replicas

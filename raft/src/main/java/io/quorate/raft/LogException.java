@@ -1,13 +1,15 @@
 package io.quorate.raft;
 
 /**
- * A proposal, ReadIndex or membership change failed. The kind says whether it may still take effect. Has no stack
- * trace.
+ * A proposal, ReadIndex or membership change failed. The kind says whether it may still take
+ * effect. Has no stack trace.
  */
 public final class LogException extends RuntimeException {
   /** What is known about the outcome. */
   public enum Kind {
-    /** Certainly not done: this replica is not the leader, or its leadership could not be confirmed. */
+    /**
+     * Certainly not done: this replica is not the leader, or its leadership could not be confirmed.
+     */
     NOT_LEADER,
     /** Certainly not done: the expected term has ended. */
     STALE_TERM,

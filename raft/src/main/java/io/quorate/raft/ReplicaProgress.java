@@ -5,6 +5,7 @@ package io.quorate.raft;
  *
  * @param replica the other replica
  * @param matched index up to which its log is known to match the leader's; -1 if unknown
- * @param silentMillis time since its last response; {@code Long.MAX_VALUE} if the leader does not replicate to it
+ * @param silentMillis time since its last response; {@code Long.MAX_VALUE} if the leader does not
+ *     replicate to it
  */
 public record ReplicaProgress(ReplicaId replica, long matched, long silentMillis) {}

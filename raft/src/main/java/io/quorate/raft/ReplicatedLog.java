@@ -5,11 +5,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One replica of a group's log. Regions and PD use this interface. jraft implements it in production, and a simulated
- * log in tests.
+ * One replica of a group's log. Regions and PD use this interface. jraft implements it in
+ * production, and a simulated log in tests.
  *
- * <p>Thread-safe; no method blocks. Futures complete on Raft threads. Dependent code must be short or use its own
- * executor.
+ * <p>Thread-safe; no method blocks. Futures complete on Raft threads. Dependent code must be short
+ * or use its own executor.
  *
  * @param <R> type of the state machine's results
  */
@@ -23,8 +23,9 @@ public interface ReplicatedLog<R> {
   Membership membership();
 
   /**
-   * Returns whether this replica takes no part in its group for now, because the disk of its store is stalled. It is not the
-   * leader meanwhile, and its proposals and callbacks may wait as long as the disk does.
+   * Returns whether this replica takes no part in its group for now, because the disk of its store
+   * is stalled. It is not the leader meanwhile, and its proposals and callbacks may wait as long as
+   * the disk does.
    */
   default boolean isSuspended() {
     return false;
@@ -49,25 +50,28 @@ public interface ReplicatedLog<R> {
   }
 
   /**
-   * Proposes an entry in the given term only. Entries from one thread are appended in the order of the calls.
+   * Proposes an entry in the given term only. Entries from one thread are appended in the order of
+   * the calls.
    *
    * @param data not empty, at most the host's limit for one entry
    * @param expectedTerm the term for which the entry was created; it is rejected in any other term
-   * @return the state machine's result after the entry is applied on this replica; fails with {@link LogException}
+   * @return the state machine's result after the entry is applied on this replica; fails with
+   *     {@link LogException}
    */
   CompletableFuture<R> propose(byte[] data, long expectedTerm);
 
   /**
-   * Confirms with a majority that this replica is the leader, in a round that starts after this call. Then waits until
-   * everything committed by that time is applied (Raft dissertation, 6.4). Rounds are shared by calls and groups.
+   * Confirms with a majority that this replica is the leader, in a round that starts after this
+   * call. Then waits until everything committed by that time is applied (Raft dissertation, 6.4).
+   * Rounds are shared by calls and groups.
    */
   default CompletableFuture<ReadPoint> readIndex() {
     return readBarrier();
   }
 
   /**
-   * Same as {@link #readIndex()} for reads that each bring one of these witnesses. It proves the leadership for the time at which the
-   * witness was read, and not for the time of this call.
+   * Same as {@link #readIndex()} for reads that each bring one of these witnesses. It proves the
+   * leadership for the time at which the witness was read, and not for the time of this call.
    *
    * @hidden
    */
@@ -98,43 +102,42 @@ public interface ReplicatedLog<R> {
   }
 
   /**
-   * Changes the membership. The future completes when the change is committed and applied on this replica. A second
-   * concurrent change is rejected as BUSY. A change that is already in effect has no further effect.
+   * Changes the membership. The future completes when the change is committed and applied on this
+   * replica. A second concurrent change is rejected as BUSY. A change that is already in effect has
+   * no further effect.
    */
   CompletableFuture<Membership> change(MembershipChange change);
 
   /**
-   * Sends the commit index to the replicas on that store now, not with the next entry or heartbeat. Has no effect
-   * unless this replica is the leader. The message may be lost.
+   * Sends the commit index to the replicas on that store now, not with the next entry or heartbeat.
+   * Has no effect unless this replica is the leader. The message may be lost.
    */
   default void sendCommitIndex(long store) {}
 
-  /**
-   * @deprecated use {@link #sendCommitIndex}
-   */
+  /** @deprecated use {@link #sendCommitIndex} */
   @Deprecated
   default void tellCommitted(long store) {
     sendCommitIndex(store);
   }
 
   /**
-   * Asks another replica to campaign. The future completes when the request was sent; {@link #leadership()} shows
-   * whether the replica was elected.
+   * Asks another replica to campaign. The future completes when the request was sent;
+   * {@link #leadership()} shows whether the replica was elected.
    */
   CompletableFuture<Void> transferLeadership(ReplicaId to);
 
   /**
-   * Starts an election immediately instead of after an election timeout. For a new group whose first leader is already
-   * chosen.
+   * Starts an election immediately instead of after an election timeout. For a new group whose
+   * first leader is already chosen.
    */
   void campaign();
 
   /**
-   * Reports that a request needs the group's leader, which this replica is not. The replica wakes if it sleeps, and a group that
-   * waits for its first election has it before others.
+   * Reports that a request needs the group's leader, which this replica is not. The replica wakes
+   * if it sleeps, and a group that waits for its first election has it before others.
    *
-   * @return completes when a failed leader has been replaced, or half a second after the failure; is complete if no leader has
-   *     failed. It is shared, and must not be completed or cancelled
+   * @return completes when a failed leader has been replaced, or half a second after the failure;
+   *     is complete if no leader has failed. It is shared, and must not be completed or cancelled
    */
   default CompletableFuture<Void> awaitElection() {
     return CompletableFuture.completedFuture(null);

@@ -5,8 +5,9 @@ import io.quorate.proto.WitnessedTerm;
 import java.util.Optional;
 
 /**
- * The highest term in which a follower may have voted, as its own process has read it. A request that carries it to the leader saves
- * the leader the question to that follower. It is valid only for what began before it was read.
+ * The highest term in which a follower may have voted, as its own process has read it. A request
+ * that carries it to the leader saves the leader the question to that follower. It is valid only
+ * for what began before it was read.
  *
  * @hidden
  */

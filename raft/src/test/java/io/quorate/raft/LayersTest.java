@@ -18,7 +18,10 @@ import java.lang.reflect.Field;
 /** Checks the dependency rules of this module. */
 @AnalyzeClasses(packages = "io.quorate.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
-  /** The named types are released. They stay in the package that assembles the packages that use them. */
+  /**
+   * The named types are released. They stay in the package that assembles the packages that use
+   * them.
+   */
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles = slices()
       .matching("io.quorate.(**)")

@@ -14,8 +14,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Checks the layers of the module: packages have no cyclic dependencies, and rules use no storage, threads, clocks or
- * random numbers.
+ * Checks the layers of the module: packages have no cyclic dependencies, and rules use no storage,
+ * threads, clocks or random numbers.
  */
 @AnalyzeClasses(
     packages = "io.quorate.region",

@@ -5,8 +5,8 @@ import io.quorate.api.Internal;
 import io.quorate.concurrent.TokenBucket;
 
 /**
- * Gives all background work of a store half of the time while clients send requests, a third while their requests queue, and all of it
- * otherwise. The time is an argument. Thread-safe.
+ * Gives all background work of a store half of the time while clients send requests, a third while
+ * their requests queue, and all of it otherwise. The time is an argument. Thread-safe.
  *
  * @hidden
  */
@@ -69,7 +69,10 @@ public final class BackgroundBudget {
     return request.isAt(now);
   }
 
-  /** Reserves a turn, and returns the nanoseconds until it. The caller reports its time to {@link #finished}. */
+  /**
+   * Reserves a turn, and returns the nanoseconds until it. The caller reports its time to
+   * {@link #finished}.
+   */
   @SuppressWarnings("EnumOrdinal")
   public synchronized long reserve(Work work, long now) {
     return isContended(now) ? charge(turnNanos[work.ordinal()], now) : 0;
@@ -82,7 +85,8 @@ public final class BackgroundBudget {
   }
 
   /**
-   * Charges a step of work that must keep up with the writes. It delays other work, and does not wait for it.
+   * Charges a step of work that must keep up with the writes. It delays other work, and does not
+   * wait for it.
    *
    * @return nanoseconds to pause before the next step
    */

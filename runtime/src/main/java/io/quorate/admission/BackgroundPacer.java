@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Divides long work on a thread of its own into short steps, and pauses between them as a {@link BackgroundBudget} decides. Not
- * thread-safe. Blocks.
+ * Divides long work on a thread of its own into short steps, and pauses between them as a
+ * {@link BackgroundBudget} decides. Not thread-safe. Blocks.
  *
  * @hidden
  */

@@ -3,7 +3,8 @@ package io.quorate.admission;
 import io.quorate.api.Internal;
 
 /**
- * Follows the speed of a server, so that the requests in progress need at most a quarter of their timeout. Not thread-safe.
+ * Follows the speed of a server, so that the requests in progress need at most a quarter of their
+ * timeout. Not thread-safe.
  *
  * @hidden
  */
@@ -33,7 +34,10 @@ public final class ConcurrencyLimit {
     limit = latencyNanos > timeoutNanos / 4 ? Math.max(MIN, limit - 1) : Math.min(max, limit + 1);
   }
 
-  /** Called in addition to {@link #onEnded} if the server was busy. It refuses at once, so the latency would only raise the limit. */
+  /**
+   * Called in addition to {@link #onEnded} if the server was busy. It refuses at once, so the
+   * latency would only raise the limit.
+   */
   public void onRefused() {
     limit = Math.max(MIN, limit - REFUSAL_WEIGHT);
   }

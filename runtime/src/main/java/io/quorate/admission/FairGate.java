@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Starts the requests of a process in the order that a {@link FairQueue} decides. Thread-safe; never blocks.
+ * Starts the requests of a process in the order that a {@link FairQueue} decides. Thread-safe;
+ * never blocks.
  *
  * @hidden
  */
@@ -21,7 +22,10 @@ public final class FairGate {
   @GuardedBy("this")
   private final FairQueue queue;
 
-  /** Only one thread starts waiting requests. This keeps their order, and a start that ends at once does not recurse. */
+  /**
+   * Only one thread starts waiting requests. This keeps their order, and a start that ends at once
+   * does not recurse.
+   */
   @GuardedBy("this")
   private boolean starting;
 

@@ -10,12 +10,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which requests may be in progress, by self-clocked fair queuing over their bytes. Each tenant's requests keep
- * their order. The time is an argument. Not thread-safe.
+ * Decides which requests may be in progress, by self-clocked fair queuing over their bytes. Each
+ * tenant's requests keep their order. The time is an argument. Not thread-safe.
  *
- * <p>The stages behind this queue serve in the order of arrival. So a request waits there for all work in progress, and
- * the windows keep that work small. A request that is in progress for a whole tick stops counting: it probably waits for
- * an election or a lock, and must not hold up requests for other regions.
+ * <p>The stages behind this queue serve in the order of arrival. So a request waits there for all
+ * work in progress, and the windows keep that work small. A request that is in progress for a whole
+ * tick stops counting: it probably waits for an election or a lock, and must not hold up requests
+ * for other regions.
  *
  * @hidden
  */
@@ -73,7 +74,9 @@ public final class FairQueue {
     private final LinkedHashSet<Ticket> waiting = new LinkedHashSet<>();
     private final Load load = new Load();
 
-    /** Virtual time at which the first waiting request ends. Constant while the flow is eligible. */
+    /**
+     * Virtual time at which the first waiting request ends. Constant while the flow is eligible.
+     */
     private long finish;
 
     private SharedWindow.Served served = new SharedWindow.Served();

@@ -3,9 +3,10 @@ package io.quorate.admission;
 import io.quorate.api.Internal;
 
 /**
- * Tells a burst from lasting overload, for a queue that is served in order. Any number of requests may wait until one of them has run
- * out of time. Then the queue is kept short, as in CoDel: a request that is refused at once costs less than one that waits and fails, and
- * little work is left when the load ends. The time is an argument. Not thread-safe, except for {@link #appliesTo}.
+ * Tells a burst from lasting overload, for a queue that is served in order. Any number of requests
+ * may wait until one of them has run out of time. Then the queue is kept short, as in CoDel: a
+ * request that is refused at once costs less than one that waits and fails, and little work is left
+ * when the load ends. The time is an argument. Not thread-safe, except for {@link #appliesTo}.
  *
  * @hidden
  */
@@ -17,7 +18,10 @@ public final class QueueLimit {
   /** The short queue takes the wait of the late request divided by this. */
   private static final int SHORTER = 8;
 
-  /** A request with more than this multiple of that wait may well succeed where the late one did not. */
+  /**
+   * A request with more than this multiple of that wait may well succeed where the late one did
+   * not.
+   */
   private static final int MORE_TIME = 3;
 
   private long served;

@@ -3,8 +3,9 @@ package io.quorate.admission;
 import java.util.List;
 
 /**
- * The cost that each of several tenants may have in progress. It narrows while light tenants are slow beside a heavy one, since their
- * requests wait for its work in the later stages. Not thread-safe.
+ * The cost that each of several tenants may have in progress. It narrows while light tenants are
+ * slow beside a heavy one, since their requests wait for its work in the later stages. Not
+ * thread-safe.
  */
 final class SharedWindow {
   private static final long SLOW_NANOS = 5_000_000;
@@ -12,7 +13,9 @@ final class SharedWindow {
   /** A light tenant takes at most this fraction of what the heaviest takes. */
   private static final int LIGHT_DIVISOR = 8;
 
-  /** A slow disk also makes requests slow. The heavy tenant then keeps this fraction of the window. */
+  /**
+   * A slow disk also makes requests slow. The heavy tenant then keeps this fraction of the window.
+   */
   private static final int MIN_SIZE_DIVISOR = 4;
 
   private static final int MIN_REQUESTS = 3;
@@ -39,7 +42,10 @@ final class SharedWindow {
     this.size = max;
   }
 
-  /** Returns the window for requests of this cost. It does not narrow to fewer than can fill the stages of a write. */
+  /**
+   * Returns the window for requests of this cost. It does not narrow to fewer than can fill the
+   * stages of a write.
+   */
   long size(long requestCost) {
     return Math.min(max, Math.max(size, MIN_REQUESTS * requestCost));
   }

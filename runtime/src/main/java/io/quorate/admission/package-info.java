@@ -1,4 +1,6 @@
-/** Admission control: fair shares of a process for its clients, and the budget of background work. */
+/**
+ * Admission control: fair shares of a process for its clients, and the budget of background work.
+ */
 @Internal
 @NullMarked
 package io.quorate.admission;

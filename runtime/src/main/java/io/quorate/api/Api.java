@@ -6,7 +6,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a type, or all public types of a package, as supported API. Later versions keep it source and binary compatible. */
+/**
+ * Marks a type, or all public types of a package, as supported API. Later versions keep it source
+ * and binary compatible.
+ */
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target({ElementType.PACKAGE, ElementType.TYPE})

@@ -30,7 +30,8 @@ public final class ParallelJobs<T> implements AutoCloseable {
   }
 
   /**
-   * Returns the results in the order of the jobs, or throws the first failure. The callbacks run on this thread.
+   * Returns the results in the order of the jobs, or throws the first failure. The callbacks run on
+   * this thread.
    *
    * @param done receives each result when its job has ended
    */
@@ -54,14 +55,20 @@ public final class ParallelJobs<T> implements AutoCloseable {
     return results;
   }
 
-  /** Starts no further job, and lets the running ones end, so that the caller knows their effects. The jobs must limit this wait. */
+  /**
+   * Starts no further job, and lets the running ones end, so that the caller knows their effects.
+   * The jobs must limit this wait.
+   */
   public void finishRunning() throws InterruptedException {
     submitted.forEach(job -> job.cancel(false));
     threads.shutdown();
-    var unused = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
   }
 
-  /** Interrupts the running jobs and waits for them: the caller may next close native memory that they read. */
+  /**
+   * Interrupts the running jobs and waits for them: the caller may next close native memory that
+   * they read.
+   */
   @Override
   public void close() {
     Termination.interrupt(threads, STOP_TIMEOUT);

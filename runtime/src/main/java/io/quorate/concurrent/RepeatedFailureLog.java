@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs the failures of a task that is repeated: the first with its stack trace, the same one again in one line and after pauses that
- * double. Thread-safe.
+ * Logs the failures of a task that is repeated: the first with its stack trace, the same one again
+ * in one line and after pauses that double. Thread-safe.
  */
 public final class RepeatedFailureLog {
   private static final long PAUSE_MIN = Duration.ofSeconds(1).toNanos();

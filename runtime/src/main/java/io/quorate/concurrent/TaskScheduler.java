@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the periodic, delayed and immediate work of one component on one thread. A failure is logged, and the work goes on; the
- * JDK's scheduled executors would cancel it without a word. Work that arrives after the scheduler was stopped is dropped. The thread
- * starts with the first work. Thread-safe.
+ * Runs the periodic, delayed and immediate work of one component on one thread. A failure is
+ * logged, and the work goes on; the JDK's scheduled executors would cancel it without a word. Work
+ * that arrives after the scheduler was stopped is dropped. The thread starts with the first work.
+ * Thread-safe.
  */
 public final class TaskScheduler implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskScheduler.class);
@@ -43,7 +44,10 @@ public final class TaskScheduler implements Executor, AutoCloseable {
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
-  /** Runs short work periodically on an event loop of the caller, until the result is cancelled or the loop ends. */
+  /**
+   * Runs short work periodically on an event loop of the caller, until the result is cancelled or
+   * the loop ends.
+   */
   public static ScheduledFuture<?> every(
       ScheduledExecutorService loop, Duration pause, String description, Work work) {
     RepeatedFailureLog failures = failureLog(description);
@@ -62,7 +66,7 @@ public final class TaskScheduler implements Executor, AutoCloseable {
 
   @Override
   public void execute(Runnable work) {
-    var unused = offer(work);
+    offer(work);
   }
 
   /** Queues work. Returns false if the scheduler is stopped. */
@@ -70,7 +74,11 @@ public final class TaskScheduler implements Executor, AutoCloseable {
     return !after(Duration.ZERO, work).isCancelled();
   }
 
-  /** Runs work once after a delay, unless the result is cancelled or the scheduler is stopped before. */
+  /**
+   * Runs work once after a delay, unless the result is cancelled or the scheduler is stopped
+   * before.
+   */
+  @CanIgnoreReturnValue // A failure of the work is logged.
   public Future<?> after(Duration delay, Runnable work) {
     try {
       return thread.schedule(
@@ -83,7 +91,8 @@ public final class TaskScheduler implements Executor, AutoCloseable {
   }
 
   /**
-   * Stops after the work that is due, without an interrupt, which would close the files that the thread uses.
+   * Stops after the work that is due, without an interrupt, which would close the files that the
+   * thread uses.
    *
    * @param timeout zero: do not wait
    * @return whether the thread has ended
@@ -100,7 +109,8 @@ public final class TaskScheduler implements Executor, AutoCloseable {
   }
 
   /**
-   * Stops for an owner that must not go on while work is running, for example because it closes the database next.
+   * Stops for an owner that must not go on while work is running, for example because it closes the
+   * database next.
    *
    * @throws IllegalStateException if the thread has not ended within a minute
    */
@@ -160,7 +170,7 @@ public final class TaskScheduler implements Executor, AutoCloseable {
     }
 
     private void repeat(Duration pause, Supplier<Duration> next) {
-      var unused = after(pause, () -> {
+      after(pause, () -> {
         run(work, failures, thread);
         Duration following = pause;
         try {
@@ -176,7 +186,10 @@ public final class TaskScheduler implements Executor, AutoCloseable {
       run(work, failures, thread);
     }
 
-    /** Runs the task once more, as soon as the thread is free. Calls before that run begins share it. */
+    /**
+     * Runs the task once more, as soon as the thread is free. Calls before that run begins share
+     * it.
+     */
     public void wake() {
       if (woken.compareAndSet(false, true)) {
         execute(() -> {

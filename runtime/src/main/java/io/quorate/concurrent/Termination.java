@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops components, and executors with their running tasks. A task that outlives its owner may use a closed RocksDB, which crashes the
- * JVM. An interrupt of the caller does not end the wait, and is kept.
+ * Stops components, and executors with their running tasks. A task that outlives its owner may use
+ * a closed RocksDB, which crashes the JVM. An interrupt of the caller does not end the wait, and is
+ * kept.
  */
 public final class Termination {
   private static final Logger LOG = LoggerFactory.getLogger(Termination.class);
@@ -34,7 +35,10 @@ public final class Termination {
     return await(executor, timeout);
   }
 
-  /** Drops the queued tasks and interrupts the running ones. Returns whether they ended within the timeout. */
+  /**
+   * Drops the queued tasks and interrupts the running ones. Returns whether they ended within the
+   * timeout.
+   */
   public static boolean interrupt(ExecutorService executor, Duration timeout) {
     executor.shutdownNow();
     return await(executor, timeout);

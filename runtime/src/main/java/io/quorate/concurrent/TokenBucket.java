@@ -3,8 +3,8 @@ package io.quorate.concurrent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
- * Limits a rate. The bucket starts full, and may be overdrawn: callers then wait until the debt is paid. The monotonic time in
- * nanoseconds is an argument. Thread-safe.
+ * Limits a rate. The bucket starts full, and may be overdrawn: callers then wait until the debt is
+ * paid. The monotonic time in nanoseconds is an argument. Thread-safe.
  */
 public final class TokenBucket {
   private static final double SECOND = 1e9;

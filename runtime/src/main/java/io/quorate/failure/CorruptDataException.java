@@ -1,6 +1,9 @@
 package io.quorate.failure;
 
-/** Stored or received bytes are corrupt, incomplete or of an unknown format. Reading them again does not help. */
+/**
+ * Stored or received bytes are corrupt, incomplete or of an unknown format. Reading them again does
+ * not help.
+ */
 public final class CorruptDataException extends IllegalStateException {
   public CorruptDataException(String message) {
     super(message);

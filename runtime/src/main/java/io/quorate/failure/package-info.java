@@ -1,4 +1,6 @@
-/** Failures of storage and of closed components, which callers inside a server handle differently. */
+/**
+ * Failures of storage and of closed components, which callers inside a server handle differently.
+ */
 @Internal
 @NullMarked
 package io.quorate.failure;

@@ -8,13 +8,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Replaces small files so that a crash cannot damage them. What it creates is for the owner only. Stateless. Blocks on disk I/O. */
+/**
+ * Replaces small files so that a crash cannot damage them. What it creates is for the owner only.
+ * Stateless. Blocks on disk I/O.
+ */
 public final class DurableFile {
   private DurableFile() {}
 
   /**
-   * Creates or replaces a file. After a crash it has either the old or the new content. The change is durable when the
-   * method returns.
+   * Creates or replaces a file. After a crash it has either the old or the new content. The change
+   * is durable when the method returns.
    */
   public static void replace(Path file, byte[] content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
@@ -32,7 +35,10 @@ public final class DurableFile {
     syncParent(file);
   }
 
-  /** Creates a directory and its missing parents. Those that it creates are durable when the method returns. */
+  /**
+   * Creates a directory and its missing parents. Those that it creates are durable when the method
+   * returns.
+   */
   public static void createDirectories(Path directory) throws IOException {
     if (!FileStatus.isDirectory(directory)) {
       Path parent = directory.toAbsolutePath().getParent();

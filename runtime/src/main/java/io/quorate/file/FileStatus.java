@@ -9,8 +9,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * Checks whether a file exists. The methods of {@link Files} with these names return false if the check fails, so an unreadable
- * file would count as missing. These throw {@link UncheckedIOException}. Stateless. Blocks on disk I/O.
+ * Checks whether a file exists. The methods of {@link Files} with these names return false if the
+ * check fails, so an unreadable file would count as missing. These throw
+ * {@link UncheckedIOException}. Stateless. Blocks on disk I/O.
  */
 public final class FileStatus {
   private FileStatus() {}

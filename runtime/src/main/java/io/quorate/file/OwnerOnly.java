@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates files and directories that only their owner can use, whatever the umask is. Existing ones keep their permissions. Stateless.
- * Blocks on disk I/O.
+ * Creates files and directories that only their owner can use, whatever the umask is. Existing ones
+ * keep their permissions. Stateless. Blocks on disk I/O.
  */
 public final class OwnerOnly {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerOnly.class);

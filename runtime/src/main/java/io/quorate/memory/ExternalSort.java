@@ -8,15 +8,18 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Sorts any number of entries in limited memory: sorted runs go to a temporary file, and are merged while they are read. Entries with
- * the same key keep the order in which they were added. Internal. One thread adds; afterwards several threads can read, each with its
- * own cursor. Blocks on disk I/O, and fails like {@link SpoolFile}.
+ * Sorts any number of entries in limited memory: sorted runs go to a temporary file, and are merged
+ * while they are read. Entries with the same key keep the order in which they were added. Internal.
+ * One thread adds; afterwards several threads can read, each with its own cursor. Blocks on disk
+ * I/O, and fails like {@link SpoolFile}.
  */
 public final class ExternalSort<K extends Comparable<? super K>, T> implements AutoCloseable {
   /** Approximate size of an entry on the heap without its bytes. */
   private static final int ENTRY_BYTES = 160;
 
-  /** Maximum number of runs after {@link #finish}. A cursor holds one block of each run in memory. */
+  /**
+   * Maximum number of runs after {@link #finish}. A cursor holds one block of each run in memory.
+   */
   private static final int MERGED_RUNS = 32;
 
   /** The key and the encoding of an entry. */
@@ -77,7 +80,10 @@ public final class ExternalSort<K extends Comparable<? super K>, T> implements A
     unsortedBytes = 0;
   }
 
-  /** Writes the remaining entries, and merges runs until few are left. Needs twice the space meanwhile. Idempotent. */
+  /**
+   * Writes the remaining entries, and merges runs until few are left. Needs twice the space
+   * meanwhile. Idempotent.
+   */
   public void finish() {
     spill();
     while (runs.size() > MERGED_RUNS) {
@@ -85,7 +91,9 @@ public final class ExternalSort<K extends Comparable<? super K>, T> implements A
     }
   }
 
-  /** Removes each entry that a later one with the same key follows. Reads and writes all entries. */
+  /**
+   * Removes each entry that a later one with the same key follows. Reads and writes all entries.
+   */
   public void keepLast() {
     finish();
     merge(SortCursor::lastOfEachKey);

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/** Charges state that cannot be refused, since the log has it already, to the accounts of its namespaces. Thread-safe. */
+/**
+ * Charges state that cannot be refused, since the log has it already, to the accounts of its
+ * namespaces. Thread-safe.
+ */
 public final class MeasuredUse {
   private record Charge(MemoryPool account, long bytes) {}
 

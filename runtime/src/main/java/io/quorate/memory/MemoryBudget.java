@@ -3,8 +3,8 @@ package io.quorate.memory;
 /**
  * Divides the memory of one process. Deterministic: the same total always gives the same parts.
  *
- * <p>The launcher {@code quorate} must know the sizes of heap and direct buffers before the JVM starts. Its function
- * {@code split_memory} implements the same rule, and a test compares the two.
+ * <p>The launcher {@code quorate} must know the sizes of heap and direct buffers before the JVM
+ * starts. Its function {@code split_memory} implements the same rule, and a test compares the two.
  *
  * @param total bytes of the process, the sum of all parts
  * @param overhead for code, classes, thread stacks and allocator fragmentation
@@ -17,7 +17,9 @@ public record MemoryBudget(
     long total, long overhead, long heap, long direct, long writeBuffers, long blockCache) {
   private static final long MB = 1 << 20;
 
-  /** Garbage collection of a larger heap could pause a store for longer than an election timeout. */
+  /**
+   * Garbage collection of a larger heap could pause a store for longer than an election timeout.
+   */
   private static final long HEAP_MAX = 4096;
 
   private static final long FILES_MIN = 512;
@@ -68,8 +70,9 @@ public record MemoryBudget(
     }
 
     /**
-     * Returns the total of a process without a configured one. It is a share of the machine's memory. It is raised to
-     * what a small cluster needs if this fits into three quarters of the machine's memory.
+     * Returns the total of a process without a configured one. It is a share of the machine's
+     * memory. It is raised to what a small cluster needs if this fits into three quarters of the
+     * machine's memory.
      *
      * @param machine bytes of the machine or container
      */
@@ -89,7 +92,9 @@ public record MemoryBudget(
     return ofMebibytes(all, overhead, heap, direct, writes, rest - heap - direct - writes);
   }
 
-  /** Divides the total of a placement driver. Its state is in the heap, and its database is small. */
+  /**
+   * Divides the total of a placement driver. Its state is in the heap, and its database is small.
+   */
   public static MemoryBudget ofPlacementDriver(long total) {
     long all = checked(Role.PLACEMENT_DRIVER, total);
     long overhead = 128 + all / 32;
@@ -127,9 +132,9 @@ public record MemoryBudget(
   }
 
   /**
-   * Returns the total of each process in a local cluster without a configured one. All processes together use at most a
-   * quarter of the machine's memory. This is raised to what small clusters need if it fits into three quarters. Each
-   * process receives at least its minimum.
+   * Returns the total of each process in a local cluster without a configured one. All processes
+   * together use at most a quarter of the machine's memory. This is raised to what small clusters
+   * need if it fits into three quarters. Each process receives at least its minimum.
    *
    * @param machine bytes of the machine or container
    */
@@ -157,13 +162,17 @@ public record MemoryBudget(
         total * MB, overhead * MB, heap * MB, direct * MB, writes * MB, cache * MB);
   }
 
-  /** Returns how many table files one RocksDB keeps open. Each open file uses some ten KiB outside the cache. */
+  /**
+   * Returns how many table files one RocksDB keeps open. Each open file uses some ten KiB outside
+   * the cache.
+   */
   public int openFiles() {
     return (int) Math.min(Integer.MAX_VALUE, Math.max(FILES_MIN, total / MB));
   }
 
   /**
-   * Returns how many flushes and compactions one RocksDB runs in parallel. Each needs its own buffers and a processor.
+   * Returns how many flushes and compactions one RocksDB runs in parallel. Each needs its own
+   * buffers and a processor.
    */
   public int backgroundJobs(int processors) {
     long affordable = Math.min(processors / 2, total / JOB_BYTES);
@@ -171,15 +180,19 @@ public record MemoryBudget(
   }
 
   /**
-   * Returns the part of a heap that requests may use: arguments, responses under construction and events for watchers. Together with Raft,
-   * the cache of newest versions and what a store always needs, it fits into the old generation. Otherwise the JVM would collect the whole
-   * heap again and again under load. All parts together fit into the heap.
+   * Returns the part of a heap that requests may use: arguments, responses under construction and
+   * events for watchers. Together with Raft, the cache of newest versions and what a store always
+   * needs, it fits into the old generation. Otherwise the JVM would collect the whole heap again
+   * and again under load. All parts together fit into the heap.
    */
   public static long requestBytes(long heap) {
     return shared(heap) / 3;
   }
 
-  /** Returns the part of a heap for the cache of newest versions. It is the idle part of {@link #stateBytes}. */
+  /**
+   * Returns the part of a heap for the cache of newest versions. It is the idle part of
+   * {@link #stateBytes}.
+   */
   public static long newestVersionBytes(long heap) {
     return Math.min(shared(heap) / 8, NEWEST_VERSIONS_MAX);
   }
@@ -189,24 +202,33 @@ public record MemoryBudget(
     return shared(heap) / 8 * 3;
   }
 
-  /** Returns the size of all locks from which only the oldest transaction and small ones get more. */
+  /**
+   * Returns the size of all locks from which only the oldest transaction and small ones get more.
+   */
   public static long lockBytes(long heap) {
     return Math.max(LARGEST_TRANSACTION, shared(heap) / 8);
   }
 
-  /** Returns the part of a heap for the keys that expire next. The counts of keys have as much. Both can be read again. */
+  /**
+   * Returns the part of a heap for the keys that expire next. The counts of keys have as much. Both
+   * can be read again.
+   */
   public static long indexCacheBytes(long heap) {
     return Math.min(shared(heap) / 32, INDEX_CACHE_MAX);
   }
 
-  /** Returns the size at which an apply thread writes what it has evaluated. With its records and results it holds a few times as much. */
+  /**
+   * Returns the size at which an apply thread writes what it has evaluated. With its records and
+   * results it holds a few times as much.
+   */
   public static long applyBytes(long heap) {
     return Math.max(MB, Math.min(shared(heap) / 100, APPLY_MAX));
   }
 
   /**
-   * Returns the memory for Raft: three eighths of it for log entries that are not applied yet, three eighths for messages that wait for
-   * other stores, and a quarter for records that wait for the disk.
+   * Returns the memory for Raft: three eighths of it for log entries that are not applied yet,
+   * three eighths for messages that wait for other stores, and a quarter for records that wait for
+   * the disk.
    *
    * @param requestBytes memory for requests
    */

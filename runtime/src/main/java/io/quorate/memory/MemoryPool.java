@@ -1,6 +1,7 @@
 package io.quorate.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,8 +12,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An account of memory with a limit. Accounts form a tree: what one grants is also taken from those above it. Waiting
- * reservations are served in order. Thread-safe; never blocks.
+ * An account of memory with a limit. Accounts form a tree: what one grants is also taken from those
+ * above it. Waiting reservations are served in order. Thread-safe; never blocks.
  */
 public final class MemoryPool {
   /** Maximum number of waiting reservations. Further ones fail immediately. */
@@ -61,8 +62,8 @@ public final class MemoryPool {
   }
 
   /**
-   * Creates a pool that grants single reservations beyond its limit. Such a one starts when the pool is at most half full,
-   * and nothing else is granted until it ends.
+   * Creates a pool that grants single reservations beyond its limit. Such a one starts when the
+   * pool is at most half full, and nothing else is granted until it ends.
    */
   static MemoryPool overdrawing(String name, long limit, long largest, Duration timeout) {
     return new MemoryPool(
@@ -97,8 +98,8 @@ public final class MemoryPool {
   }
 
   /**
-   * Returns a pool that takes its bytes from this one, and grants no more once it has half of them. Its further
-   * reservations wait in a queue of their own, so they do not delay those of others.
+   * Returns a pool that takes its bytes from this one, and grants no more once it has half of them.
+   * Its further reservations wait in a queue of their own, so they do not delay those of others.
    */
   MemoryPool share() {
     return new MemoryPool(
@@ -106,8 +107,8 @@ public final class MemoryPool {
   }
 
   /**
-   * Returns a share for memory that is held indefinitely. It must leave as much free as it holds, so any number of such shares
-   * leave some for the next one.
+   * Returns a share for memory that is held indefinitely. It must leave as much free as it holds,
+   * so any number of such shares leave some for the next one.
    */
   MemoryPool shrinkingShare() {
     long half = (limit + 1) / 2;
@@ -142,7 +143,10 @@ public final class MemoryPool {
     return used;
   }
 
-  /** Returns the bytes that the limits of this pool and of those above it still allow; negative if one is exceeded. */
+  /**
+   * Returns the bytes that the limits of this pool and of those above it still allow; negative if
+   * one is exceeded.
+   */
   public long free() {
     long own = used();
     if (whole == null) {
@@ -184,14 +188,17 @@ public final class MemoryPool {
     return used() >= limit || (whole != null && whole.isFull());
   }
 
-  /** Reserves the bytes if they are free now and no other reservation is waiting. Otherwise counts a refusal. */
+  /**
+   * Reserves the bytes if they are free now and no other reservation is waiting. Otherwise counts a
+   * refusal.
+   */
   public boolean tryReserve(long bytes) {
     return counted(tryTake(bytes, /* passes= */ false));
   }
 
   /**
-   * Like {@link #tryReserve}, for requests that need more memory to finish. They take precedence over waiting
-   * reservations.
+   * Like {@link #tryReserve}, for requests that need more memory to finish. They take precedence
+   * over waiting reservations.
    */
   public boolean tryGrow(long bytes) {
     return counted(tryTake(bytes, /* passes= */ true));
@@ -228,8 +235,8 @@ public final class MemoryPool {
   /**
    * Reserves the bytes as soon as they are free.
    *
-   * @return completes on the thread that released the memory; fails with {@link MemoryExhaustedException} if the bytes exceed the
-   *     limit, or were not free in time
+   * @return completes on the thread that released the memory; fails with
+   *     {@link MemoryExhaustedException} if the bytes exceed the limit, or were not free in time
    */
   public CompletableFuture<Void> reserve(long bytes) {
     return reserve(bytes, timeout);
@@ -264,8 +271,8 @@ public final class MemoryPool {
       waiting.add(next);
     }
     CompletableFuture<Void> late = new CompletableFuture<>();
-    var unused = late.completeOnTimeout(null, maxWait.toNanos(), TimeUnit.NANOSECONDS)
-        .thenRun(() -> expire(next));
+    Futures.ignore(late.completeOnTimeout(null, maxWait.toNanos(), TimeUnit.NANOSECONDS)
+        .thenRun(() -> expire(next)));
     return next.granted().whenComplete((done, failure) -> late.cancel(false));
   }
 
@@ -284,8 +291,8 @@ public final class MemoryPool {
   }
 
   /**
-   * Counts bytes that are already in use, even above the limit. No reservation is granted until the sum is below the
-   * limit again.
+   * Counts bytes that are already in use, even above the limit. No reservation is granted until the
+   * sum is below the limit again.
    */
   public void add(long bytes) {
     synchronized (this) {

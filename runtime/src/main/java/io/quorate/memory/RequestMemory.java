@@ -12,9 +12,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * The accounts of one process, by kind, namespace and client. Each {@link Part} has a fixed share, so no kind of request can
- * block another, and a request that needs two kinds cannot deadlock with itself. The kinds of {@link State} share one limit.
- * Thread-safe.
+ * The accounts of one process, by kind, namespace and client. Each {@link Part} has a fixed share,
+ * so no kind of request can block another, and a request that needs two kinds cannot deadlock with
+ * itself. The kinds of {@link State} share one limit. Thread-safe.
  */
 public final class RequestMemory {
   /** No setting admits a larger request. */
@@ -33,7 +33,10 @@ public final class RequestMemory {
   public enum Part {
     /** Requests of etcd's API, from their arrival to their response. */
     CALLS("requests", 14),
-    /** Responses of etcd's API, from the first read until the last byte is written to the connection. */
+    /**
+     * Responses of etcd's API, from the first read until the last byte is written to the
+     * connection.
+     */
     ANSWERS("answers", 14),
     /** Responses to large ranges, which are built and sent in parts. */
     RANGES("large ranges", 40),
@@ -58,7 +61,10 @@ public final class RequestMemory {
     }
   }
 
-  /** What outlives a request, or belongs to its transport. It comes in addition to the memory for requests. */
+  /**
+   * What outlives a request, or belongs to its transport. It comes in addition to the memory for
+   * requests.
+   */
   public enum State {
     /** Watches of etcd's API, and callers that wait for its locks and elections. */
     ETCD_WATCHES("etcd watches"),
@@ -70,11 +76,20 @@ public final class RequestMemory {
     LOCKS("locks"),
     /** The objects of open gRPC calls on the client ports, without their messages. */
     OPEN_CALLS("open calls"),
-    /** Events that connections of the SDK have not written yet. They are in direct buffers, so they have a limit of their own. */
+    /**
+     * Events that connections of the SDK have not written yet. They are in direct buffers, so they
+     * have a limit of their own.
+     */
     WATCH_MESSAGES("watch messages"),
-    /** Large gRPC messages that go from their connection straight into direct buffers. A slow sender can hold this memory. */
+    /**
+     * Large gRPC messages that go from their connection straight into direct buffers. A slow sender
+     * can hold this memory.
+     */
     ARRIVING_MESSAGES("arriving messages"),
-    /** Large gRPC messages that have arrived completely in the spool, and are read into direct buffers. */
+    /**
+     * Large gRPC messages that have arrived completely in the spool, and are read into direct
+     * buffers.
+     */
     SPOOLED_MESSAGES("spooled messages");
 
     private final String label;
@@ -127,7 +142,10 @@ public final class RequestMemory {
     this(bytes, timeout, spool, Long.MAX_VALUE);
   }
 
-  /** @param queuedBytes lowers the limit of {@link Part#REGION_REQUESTS}; a single request may exceed it */
+  /**
+   * @param queuedBytes lowers the limit of {@link Part#REGION_REQUESTS}; a single request may
+   *     exceed it
+   */
   public RequestMemory(long bytes, Duration timeout, Spool spool, long queuedBytes) {
     this(bytes, timeout, spool, queuedBytes, Runtime.getRuntime().maxMemory());
   }
@@ -152,7 +170,10 @@ public final class RequestMemory {
     }
   }
 
-  /** No kind can exclude the others. Watches and leases leave an eighth to the open calls, and all three leave a sixteenth to the locks. */
+  /**
+   * No kind can exclude the others. Watches and leases leave an eighth to the open calls, and all
+   * three leave a sixteenth to the locks.
+   */
   private void divideState(long heap) {
     long eighth = state.limit() / 8;
     MemoryPool besideLocks = state.child("watches, leases and calls", state.limit() - eighth / 2);
@@ -188,12 +209,18 @@ public final class RequestMemory {
         }));
   }
 
-  /** Returns the memory that a namespace may use: at most half of each account and of the spool, and all for {@code default}. */
+  /**
+   * Returns the memory that a namespace may use: at most half of each account and of the spool, and
+   * all for {@code default}.
+   */
   public RequestMemory of(int namespace) {
     return namespace == 0 ? this : shares.computeIfAbsent(namespace, id -> new RequestMemory(this));
   }
 
-  /** Gives a client its own share of {@link Part#REGION_ANSWERS}, so that it cannot hold all of it by not reading. */
+  /**
+   * Gives a client its own share of {@link Part#REGION_ANSWERS}, so that it cannot hold all of it
+   * by not reading.
+   */
   public void connect(long client) {
     clients.compute(
         client,
@@ -226,7 +253,10 @@ public final class RequestMemory {
     return new RequestMemory(defaultBytes(), DEFAULT_MAX_WAIT);
   }
 
-  /** Returns the share of this JVM's heap that {@link MemoryBudget#requestBytes} assigns to requests. */
+  /**
+   * Returns the share of this JVM's heap that {@link MemoryBudget#requestBytes} assigns to
+   * requests.
+   */
   public static long defaultBytes() {
     return Math.max(LEAST_BYTES, MemoryBudget.requestBytes(Runtime.getRuntime().maxMemory()));
   }

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The memory that one call holds in a pool. A call that cannot get more drops what it has read, and waits with nothing. So
- * no call waits for another one that waits. Thread-safe; never blocks.
+ * The memory that one call holds in a pool. A call that cannot get more drops what it has read, and
+ * waits with nothing. So no call waits for another one that waits. Thread-safe; never blocks.
  *
  * @hidden
  */
@@ -38,7 +38,10 @@ public final class Reservation implements AutoCloseable {
     return pool.largest();
   }
 
-  /** Raises the reservation to this size if that is free now. One that holds nothing does not pass those that wait. */
+  /**
+   * Raises the reservation to this size if that is free now. One that holds nothing does not pass
+   * those that wait.
+   */
   public boolean tryHold(long bytes) {
     long more;
     boolean grows;
@@ -59,7 +62,8 @@ public final class Reservation implements AutoCloseable {
   /**
    * Releases what is held, and waits for this size.
    *
-   * @return completes on the thread that released the memory; fails as {@link MemoryPool#reserve(long)} does
+   * @return completes on the thread that released the memory; fails as
+   *     {@link MemoryPool#reserve(long)} does
    */
   public CompletableFuture<Void> await(long bytes, Duration timeout) {
     release();

@@ -29,7 +29,10 @@ record SortedRun<K extends Comparable<? super K>>(SpoolFile file, List<Block<K>>
     return new SortedRun<>(file, blocks);
   }
 
-  /** Returns the index of the first block with this key or a greater one; the number of blocks if there is none. */
+  /**
+   * Returns the index of the first block with this key or a greater one; the number of blocks if
+   * there is none.
+   */
   int find(K key) {
     int low = 0;
     int high = blocks.size();

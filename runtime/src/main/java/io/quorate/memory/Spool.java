@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the temporary files that hold data which are too large for memory. Together they take at most half of the free
- * space of their disk. Internal. Thread-safe.
+ * Limits the temporary files that hold data which are too large for memory. Together they take at
+ * most half of the free space of their disk. Internal. Thread-safe.
  */
 public final class Spool {
   /** Two messages of gRPC's maximum size. */

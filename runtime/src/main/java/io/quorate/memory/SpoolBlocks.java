@@ -3,8 +3,9 @@ package io.quorate.memory;
 import java.util.ArrayDeque;
 
 /**
- * Divides one temporary file into reusable blocks, so that any number of {@link SpoolQueue}s need one file descriptor. The file is deleted with
- * its last block. Confined to the {@link SpoolWriter}. Blocks on disk I/O.
+ * Divides one temporary file into reusable blocks, so that any number of {@link SpoolQueue}s need
+ * one file descriptor. The file is deleted with its last block. Confined to the
+ * {@link SpoolWriter}. Blocks on disk I/O.
  */
 final class SpoolBlocks {
   static final int BYTES = 64 << 10;

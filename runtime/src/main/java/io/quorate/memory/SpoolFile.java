@@ -10,11 +10,15 @@ import java.nio.channels.FileChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary file of a {@link Spool}. It is created by the first append. Internal. Thread-safe. Blocks on disk I/O.
- * Methods throw {@link UncheckedIOException} if the spool is full, the disk fails, or the file is closed.
+ * A temporary file of a {@link Spool}. It is created by the first append. Internal. Thread-safe.
+ * Blocks on disk I/O. Methods throw {@link UncheckedIOException} if the spool is full, the disk
+ * fails, or the file is closed.
  */
 public final class SpoolFile implements AutoCloseable {
-  /** The JDK copies each transfer through a direct buffer of its size, and keeps this buffer for the thread. */
+  /**
+   * The JDK copies each transfer through a direct buffer of its size, and keeps this buffer for the
+   * thread.
+   */
   private static final int TRANSFER_BYTES = 256 << 10;
 
   private final Spool spool;
@@ -43,7 +47,7 @@ public final class SpoolFile implements AutoCloseable {
   /** Reserves space at the end, and returns its offset. */
   synchronized long extend(int bytes) {
     try {
-      var unused = channel();
+      channel();
       spool.reserve(bytes);
     } catch (IOException e) {
       throw notWritten(e);

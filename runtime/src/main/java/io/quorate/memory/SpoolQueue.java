@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of bytes on disk, for an event loop: another thread reads and writes them. Not thread-safe. Must be closed.
+ * A queue of bytes on disk, for an event loop: another thread reads and writes them. Not
+ * thread-safe. Must be closed.
  *
  * @hidden
  */
@@ -36,7 +37,8 @@ public final class SpoolQueue implements AutoCloseable {
   /**
    * Adds bytes. Blocks for at most a second while the disk is behind.
    *
-   * @return false if the disk is stalled, or has refused earlier bytes; the queue must then be closed
+   * @return false if the disk is stalled, or has refused earlier bytes; the queue must then be
+   *     closed
    */
   public boolean offer(byte[] bytes) {
     size += bytes.length;

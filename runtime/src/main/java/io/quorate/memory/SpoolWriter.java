@@ -7,7 +7,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The thread that reads and writes the {@link SpoolQueue}s of a process, in the order of their calls. It ends while it is idle. Thread-safe. */
+/**
+ * The thread that reads and writes the {@link SpoolQueue}s of a process, in the order of their
+ * calls. It ends while it is idle. Thread-safe.
+ */
 final class SpoolWriter implements Executor {
   private static final int MAX_UNWRITTEN_BYTES = 2 << 20;
   private static final int TASK_BYTES = 128;
@@ -28,7 +31,10 @@ final class SpoolWriter implements Executor {
   /** Whether a caller has timed out since the last write. Further callers then do not wait. */
   private volatile boolean stalled;
 
-  /** Queues a write. Blocks while too many bytes are unwritten, and returns false if the disk takes none for a second. */
+  /**
+   * Queues a write. Blocks while too many bytes are unwritten, and returns false if the disk takes
+   * none for a second.
+   */
   boolean offer(int bytes, Runnable write) {
     int weight = Math.min(MAX_UNWRITTEN_BYTES, TASK_BYTES + bytes);
     try {

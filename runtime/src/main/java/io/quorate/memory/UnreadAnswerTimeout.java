@@ -1,14 +1,15 @@
 package io.quorate.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Disconnects a client that does not read its response while other requests need the memory. Without such requests
- * there is no time limit. Thread-safe; never blocks.
+ * Disconnects a client that does not read its response while other requests need the memory.
+ * Without such requests there is no time limit. Thread-safe; never blocks.
  */
 public final class UnreadAnswerTimeout implements AutoCloseable {
   /** The time limit is this multiple of the longest wait for memory, */
@@ -50,13 +51,13 @@ public final class UnreadAnswerTimeout implements AutoCloseable {
   private synchronized void schedule(long nanos, long next) {
     if (!closed) {
       timer = new CompletableFuture<>();
-      var unused = timer
+      Futures.ignore(timer
           .completeOnTimeout(true, Math.max(1, nanos), TimeUnit.NANOSECONDS)
           .thenAccept(expired -> {
             if (expired) {
               check(next);
             }
-          });
+          }));
     }
   }
 

@@ -126,7 +126,10 @@ class FairGateTest {
     assertThat(inProgressAfter(150, 1_000_000)).isEqualTo(256);
   }
 
-  /** Runs rounds of 20 ms, in which each request takes this long. Returns the number of the flood's requests in progress. */
+  /**
+   * Runs rounds of 20 ms, in which each request takes this long. Returns the number of the flood's
+   * requests in progress.
+   */
   private int inProgressAfter(int rounds, long nanos) {
     for (int round = 0; round < rounds; round++) {
       submit("light", 0);

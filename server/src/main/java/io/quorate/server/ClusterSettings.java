@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * @param join further addresses of an existing cluster
  * @param existing whether the cluster is declared to exist
  * @param addPlacement whether this server adds a PD member whenever it has none
- * @param sharesKey whether the cluster key is generated, and passed to servers with a peer certificate
+ * @param sharesKey whether the cluster key is generated, and passed to servers with a peer
+ *     certificate
  * @param rebuild name of a rebuild of PD's data; empty if there is none
  */
 public record ClusterSettings(

@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries the other servers until {@link StartRule} lets a server with a new directory start. Meanwhile it listens on the peer port.
- * Blocks the thread that starts the server; for a single use.
+ * Queries the other servers until {@link StartRule} lets a server with a new directory start.
+ * Meanwhile it listens on the peer port. Blocks the thread that starts the server; for a single
+ * use.
  */
 final class DiscoveryLoop {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryLoop.class);
@@ -65,7 +66,10 @@ final class DiscoveryLoop {
     this.contacts = new TreeSet<>(config.cluster().contacts());
   }
 
-  /** Returns when the directory belongs to a cluster. Waits for the other servers without a limit, as etcd does. */
+  /**
+   * Returns when the directory belongs to a cluster. Waits for the other servers without a limit,
+   * as etcd does.
+   */
   void run() {
     TransportConfig plain = TransportConfig.defaults();
     TransportConfig transport =

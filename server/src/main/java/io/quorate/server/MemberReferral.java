@@ -10,7 +10,10 @@ import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
 import java.util.List;
 
-/** Names PD's members on a server that has none, so that the address of any server leads to the cluster. Thread-safe; never blocks. */
+/**
+ * Names PD's members on a server that has none, so that the address of any server leads to the
+ * cluster. Thread-safe; never blocks.
+ */
 final class MemberReferral extends PlacementServiceGrpc.PlacementServiceImplBase {
   private static final Status NO_MEMBER =
       Status.UNAVAILABLE.withDescription("no placement driver runs in this server");

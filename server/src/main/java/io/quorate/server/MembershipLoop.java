@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the members of the PD group: stores their addresses for the next start, and adds this server's new member. Reports the
- * removal of that member, and of the whole server. Has its own thread, which waits for PD and the disk. Thread-safe.
+ * Follows the members of the PD group: stores their addresses for the next start, and adds this
+ * server's new member. Reports the removal of that member, and of the whole server. Has its own
+ * thread, which waits for PD and the disk. Thread-safe.
  */
 final class MembershipLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipLoop.class);
@@ -80,12 +81,13 @@ final class MembershipLoop implements AutoCloseable {
       // Catch all exceptions: one failed round must not stop the loop.
       failures.failed(e);
     }
-    var unused = thread.after(settled ? SETTLED_PERIOD : PERIOD, this::run);
+    thread.after(settled ? SETTLED_PERIOD : PERIOD, this::run);
   }
 
   /**
    * @param listed by a leader that has confirmed its leadership
-   * @param learner whether the server waits for its promotion, before which its PD member cannot vote
+   * @param learner whether the server waits for its promotion, before which its PD member cannot
+   *     vote
    */
   private boolean follow(List<MemberStatus> listed, boolean learner) {
     List<MemberStatus> members = listed.stream()

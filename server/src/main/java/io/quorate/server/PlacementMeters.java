@@ -5,13 +5,19 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 
-/** Keeps the metrics of a server's PD member apart from those of its store, which has a Raft log and a database, too. Stateless. */
+/**
+ * Keeps the metrics of a server's PD member apart from those of its store, which has a Raft log and
+ * a database, too. Stateless.
+ */
 final class PlacementMeters implements MeterFilter {
   private static final String PREFIX = "quorate.pd.";
 
   private PlacementMeters() {}
 
-  /** Returns a registry whose meters appear in that of the process, all with names that start with {@code quorate.pd}. */
+  /**
+   * Returns a registry whose meters appear in that of the process, all with names that start with
+   * {@code quorate.pd}.
+   */
   static MeterRegistry within(MeterRegistry process) {
     CompositeMeterRegistry registry = new CompositeMeterRegistry();
     registry.config().meterFilter(new PlacementMeters());

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Records this server as a member of etcd's API. Below the feature level for that, it is a member with the id of its store, and keeps
- * this id later. Thread-safe.
+ * Records this server as a member of etcd's API. Below the feature level for that, it is a member
+ * with the id of its store, and keeps this id later. Thread-safe.
  */
 final class Registration {
   private final ServerMember attributes;
@@ -25,7 +25,10 @@ final class Registration {
     this.directory = directory;
   }
 
-  /** Returns the member id. Called before the store serves, so that PD knows a learner before it gives it a replica. */
+  /**
+   * Returns the member id. Called before the store serves, so that PD knows a learner before it
+   * gives it a replica.
+   */
   CompletableFuture<Long> register(PlacementClient placement, StoreId joined) {
     store = joined;
     return placement
@@ -36,7 +39,10 @@ final class Registration {
             response -> response.hasMember() ? response.getMember().getMemberId() : joined.value());
   }
 
-  /** Reports the current PD member. Returns the role of the server; empty if PD cannot record it yet. Blocks. */
+  /**
+   * Reports the current PD member. Returns the role of the server; empty if PD cannot record it
+   * yet. Blocks.
+   */
   Optional<Role> refresh(MembersClient group) {
     return Optional.of(group
             .servers()

@@ -22,7 +22,8 @@ import java.util.function.Function;
  * @param clientTls of the connections to the client ports of other processes
  * @param stores returns the store's configuration for the addresses of PD
  * @param engine further limits of the store
- * @param placements returns the configuration of a PD member for its directory, without its id and group
+ * @param placements returns the configuration of a PD member for its directory, without its id and
+ *     group
  * @param tokenTtl how long a user's token stays valid after its last use
  * @param backendQuota quota of the namespace {@code default} in bytes; 0: none
  */

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a server: {@code server} with its identity and key, {@code store}, and {@code pd-ID}. Locked against a second
- * process. Blocks on disk I/O, except where noted. Thread-safe.
+ * The data directory of a server: {@code server} with its identity and key, {@code store}, and
+ * {@code pd-ID}. Locked against a second process. Blocks on disk I/O, except where noted.
+ * Thread-safe.
  */
 public final class ServerDirectory implements AutoCloseable {
   private static final String KEY_FILE = "cluster-key";
@@ -104,7 +105,9 @@ public final class ServerDirectory implements AutoCloseable {
     identity = changed;
   }
 
-  /** Each PD member and each rebuild has a directory of its own, so none is ever deleted or renamed. */
+  /**
+   * Each PD member and each rebuild has a directory of its own, so none is ever deleted or renamed.
+   */
   Path placement() {
     ServerIdentity now = identity;
     return root.resolve("pd-" + now.placementId()

@@ -14,10 +14,12 @@ import java.util.TreeMap;
  * What a server keeps about its place in the cluster.
  *
  * @param incarnation random number of the data directory
- * @param founders incarnations of the directories that created the cluster; empty unless this is one of them
+ * @param founders incarnations of the directories that created the cluster; empty unless this is
+ *     one of them
  * @param members the last known peer addresses of PD's members, by id
  * @param placementId id of this server's PD member; 0 if it has none
- * @param rebuild name of the last rebuild of PD's data that this server has begun; empty if there was none
+ * @param rebuild name of the last rebuild of PD's data that this server has begun; empty if there
+ *     was none
  */
 record ServerIdentity(
     long incarnation,

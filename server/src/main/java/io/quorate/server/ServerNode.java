@@ -6,6 +6,7 @@ import io.quorate.auth.ClusterKey;
 import io.quorate.auth.ProvisionalKey;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.ListenerTls;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.Termination;
 import io.quorate.health.HealthProbe;
 import io.quorate.health.ProcessHealth;
@@ -41,8 +42,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A store and, on some servers, a PD member on the same two ports. The two share no thread, database or Raft log, and talk to each other
- * like separate processes. Start and close block the owner's thread; the other methods are thread-safe.
+ * A store and, on some servers, a PD member on the same two ports. The two share no thread,
+ * database or Raft log, and talk to each other like separate processes. Start and close block the
+ * owner's thread; the other methods are thread-safe.
  */
 public final class ServerNode implements AutoCloseable {
   /** Ids of added PD members are drawn, so that servers can join at the same time. */
@@ -62,7 +64,8 @@ public final class ServerNode implements AutoCloseable {
   private volatile Optional<PlacementNode> placement = Optional.empty();
 
   /**
-   * Finds or creates the cluster, and returns when the store has joined it. After a failure nothing is left running.
+   * Finds or creates the cluster, and returns when the store has joined it. After a failure nothing
+   * is left running.
    *
    * @param startStore runs the start of the store, and may repeat it
    */
@@ -108,7 +111,7 @@ public final class ServerNode implements AutoCloseable {
         registration::register,
         localMember()));
     parts.push(store);
-    var unused = store.failure().thenAccept(failure::complete);
+    Futures.ignore(store.failure().thenAccept(failure::complete));
     // The store needs PD for its last requests, and closes the ports when it stops.
     parts.push(() -> placement.ifPresent(PlacementNode::handOver));
     MembershipLoop membership = new MembershipLoop(
@@ -166,7 +169,9 @@ public final class ServerNode implements AutoCloseable {
     return configured.withLabels(labels).withKey(key);
   }
 
-  /** A single server without a key receives a provisional one, so that it can enable authentication. */
+  /**
+   * A single server without a key receives a provisional one, so that it can enable authentication.
+   */
   private Optional<ClusterKey> findKey() {
     Optional<ClusterKey> configured = config.store().key();
     if (configured.isPresent()) {
@@ -207,8 +212,8 @@ public final class ServerNode implements AutoCloseable {
         provided,
         new SharedPorts(clientAddress, this::servePeers, ports.forClients()::set));
     placement = Optional.of(node);
-    var unused = node.failure()
-        .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason)));
+    Futures.ignore(node.failure()
+        .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason))));
   }
 
   private void onMembers(List<MemberStatus> members) {
@@ -253,7 +258,10 @@ public final class ServerNode implements AutoCloseable {
         + store.clientAddress() + ", peers on " + store.peerAddress();
   }
 
-  /** Returns a future that completes with the reason when the store or the PD member cannot continue. */
+  /**
+   * Returns a future that completes with the reason when the store or the PD member cannot
+   * continue.
+   */
   public CompletableFuture<String> failure() {
     return failure.copy();
   }

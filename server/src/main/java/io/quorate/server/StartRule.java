@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 /**
  * Decides whether a server creates a cluster or joins one, and whether it runs a PD member. Pure.
  *
- * <p>A new directory may replace a lost one, so a majority of new directories proves nothing. The first server of the list creates a
- * cluster only if all listed servers are new, and records their incarnations. Any other directory can only join.
+ * <p>A new directory may replace a lost one, so a majority of new directories proves nothing. The
+ * first server of the list creates a cluster only if all listed servers are new, and records their
+ * incarnations. Any other directory can only join.
  *
  * @param newId for a PD member that this server adds
  * @param newKey for a cluster that this server creates
@@ -41,7 +42,10 @@ record StartRule(ClusterSettings settings, long newId, String newKey) {
 
   /** What a server without a cluster does next. */
   sealed interface Step {
-    /** Stores the stage and tries again, so that a later start remembers a cluster that has become silent */
+    /**
+     * Stores the stage and tries again, so that a later start remembers a cluster that has become
+     * silent
+     */
     record Wait(Stage stage, String reason) implements Step {}
 
     /** Starts with this identity. The key is empty if the cluster has no generated one */

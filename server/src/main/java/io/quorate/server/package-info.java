@@ -1,4 +1,7 @@
-/** A store and a placement driver in one process: its directory, how it finds its cluster, its start and stop. */
+/**
+ * A store and a placement driver in one process: its directory, how it finds its cluster, its start
+ * and stop.
+ */
 @NullMarked
 package io.quorate.server;
 

@@ -12,7 +12,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.annotation.Bean;
 
-/** Same as {@link QuorateHealthAutoConfiguration} for Spring Boot 3, whose health classes are in other packages. */
+/**
+ * Same as {@link QuorateHealthAutoConfiguration} for Spring Boot 3, whose health classes are in
+ * other packages.
+ */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")

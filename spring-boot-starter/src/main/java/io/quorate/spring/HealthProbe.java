@@ -20,7 +20,7 @@ final class HealthProbe {
   /** Returns the details of a healthy cluster, and throws for any other. */
   static Map<String, String> check(QuorateClient client) {
     try {
-      var unused = client.blocking().get(KEY, TIMEOUT);
+      client.blocking().get(KEY, TIMEOUT);
       return Map.of();
     } catch (RefusedException e) {
       // A user who may not read this key has a response, too.

@@ -12,7 +12,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Matches if {@code quorate.placement} names addresses, as one text or as a list. */
 final class PlacementCondition extends SpringBootCondition {
-  /** Returns the addresses separated by commas; empty if the property is missing or {@code false}. */
+  /**
+   * Returns the addresses separated by commas; empty if the property is missing or {@code false}.
+   */
   static Optional<String> addresses(Environment environment) {
     return Optional.of(String.join(
             ",",

@@ -27,7 +27,10 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(QuorateProperties.class)
 @Conditional(PlacementCondition.class)
 public class QuorateAutoConfiguration implements EnvironmentAware {
-  /** Whether {@code quorate.tls.enabled} is set to false. The properties cannot tell this from its absence. */
+  /**
+   * Whether {@code quorate.tls.enabled} is set to false. The properties cannot tell this from its
+   * absence.
+   */
   private boolean tlsDisabled;
 
   /** The addresses if they are given as a list, which the properties cannot hold. */

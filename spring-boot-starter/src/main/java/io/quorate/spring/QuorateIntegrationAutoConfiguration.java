@@ -16,14 +16,20 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Locks for Spring Integration, and an election for the application's {@link Candidate} if it has one. */
+/**
+ * Locks for Spring Integration, and an election for the application's {@link Candidate} if it has
+ * one.
+ */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnBean(QuorateClient.class)
 public class QuorateIntegrationAutoConfiguration {
   private @Nullable KvClient view;
 
-  /** The bean is chosen by name: an unrelated prefix view of the application must not move the keys of its locks. */
+  /**
+   * The bean is chosen by name: an unrelated prefix view of the application must not move the keys
+   * of its locks.
+   */
   @Autowired(required = false)
   void setKvClient(@Qualifier("quorateKvClient") KvClient view) {
     this.view = view;

@@ -5,6 +5,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Held;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,9 +20,10 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
 /**
- * Lets a candidate take part in the election of its role while the application runs, and tells it and the application's event listeners
- * when it leads. An {@code onGranted} that blocks is interrupted when the leadership ends. An exception of a callback never
- * ends the participation. Thread-safe; one thread of its own.
+ * Lets a candidate take part in the election of its role while the application runs, and tells it
+ * and the application's event listeners when it leads. An {@code onGranted} that blocks is
+ * interrupted when the leadership ends. An exception of a callback never ends the participation.
+ * Thread-safe; one thread of its own.
  */
 public final class QuorateLeaderInitiator implements SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateLeaderInitiator.class);
@@ -38,7 +40,10 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
   @GuardedBy("this")
   private @Nullable Participation running;
 
-  /** Same as {@link #QuorateLeaderInitiator(KvClient, SharedSession, String, Candidate, LeaderEventPublisher)}. */
+  /**
+   * Same as {@link #QuorateLeaderInitiator(KvClient, SharedSession, String, Candidate,
+   * LeaderEventPublisher)}.
+   */
   public QuorateLeaderInitiator(
       QuorateClient client,
       SharedSession session,
@@ -83,7 +88,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
     public void yield() {
       Held held = leadership;
       if (held != null) {
-        var unused = held.release();
+        Futures.ignore(held.release());
       }
     }
 
@@ -155,7 +160,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
             () ->
                 events.publishOnGranted(QuorateLeaderInitiator.this, context, candidate.getRole()));
         if (!stopped) {
-          var unused = held.lost().get();
+          held.lost().get();
         }
         return true;
       } catch (ExecutionException | RuntimeException e) {
@@ -168,7 +173,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
 
     private synchronized void interruptAtEndOf(Held held) {
       granted = held;
-      var unused = held.lost().thenRun(() -> interruptIfGranted(held));
+      Futures.ignore(held.lost().thenRun(() -> interruptIfGranted(held)));
     }
 
     private synchronized void interruptIfGranted(Held held) {
@@ -180,7 +185,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
     private void resign(Held held) throws InterruptedException {
       synchronized (this) {
         granted = null;
-        var unused = Thread.interrupted();
+        Thread.interrupted();
       }
       context.leadership = null;
       CompletableFuture<Void> released;

@@ -7,6 +7,7 @@ import io.quorate.client.lease.Session;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
+import io.quorate.concurrent.Futures;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +21,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reentrant lock whose owner is one thread of one process. Threads of this process wait for a local lock first, so that one of them
- * at most waits in the cluster. Thread-safe; blocks on the network.
+ * A reentrant lock whose owner is one thread of one process. Threads of this process wait for a
+ * local lock first, so that one of them at most waits in the cluster. Thread-safe; blocks on the
+ * network.
  */
 public final class QuorateLock implements Lock {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -44,7 +46,8 @@ public final class QuorateLock implements Lock {
   }
 
   /**
-   * Greater than that of every earlier owner: a resource can refuse the late requests of an owner that lost the lock.
+   * Greater than that of every earlier owner: a resource can refuse the late requests of an owner
+   * that lost the lock.
    *
    * @throws IllegalMonitorStateException if the calling thread does not own the lock
    */
@@ -59,11 +62,12 @@ public final class QuorateLock implements Lock {
   /**
    * Waits for the lock, also while the cluster is unavailable.
    *
-   * @throws ConcurrentModificationException if this thread has locked it before and has lost it since
+   * @throws ConcurrentModificationException if this thread has locked it before and has lost it
+   *     since
    */
   @Override
   public void lock() {
-    var unused = uninterruptibly(() -> {
+    uninterruptibly(() -> {
       lockInterruptibly();
       return true;
     });
@@ -78,14 +82,20 @@ public final class QuorateLock implements Lock {
     }
   }
 
-  /** Returns false also if the cluster does not respond within the request timeout, or if this thread has lost the lock. */
+  /**
+   * Returns false also if the cluster does not respond within the request timeout, or if this
+   * thread has lost the lock.
+   */
   @Override
   public boolean tryLock() {
     long deadline = System.nanoTime() + config.requestTimeout().toNanos();
     return uninterruptibly(() -> local.tryLock() && acquire(() -> takeIfFree(deadline)));
   }
 
-  /** Gives the cluster at least the attempt timeout to grant a free lock. Returns false if this thread has lost the lock. */
+  /**
+   * Gives the cluster at least the attempt timeout to grant a free lock. Returns false if this
+   * thread has lost the lock.
+   */
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     long deadline = System.nanoTime() + Math.max(0, unit.toNanos(time));
@@ -150,8 +160,8 @@ public final class QuorateLock implements Lock {
       return granted;
     } finally {
       if (granted.isEmpty()) {
-        var unused = attempt.thenCompose(late ->
-            late.map(Held::release).orElseGet(() -> CompletableFuture.completedFuture(null)));
+        Futures.ignore(attempt.thenCompose(late ->
+            late.map(Held::release).orElseGet(() -> CompletableFuture.completedFuture(null))));
       }
     }
   }
@@ -200,7 +210,8 @@ public final class QuorateLock implements Lock {
   /**
    * Releases the lock.
    *
-   * @throws ConcurrentModificationException if it was lost before: another process may have owned it since
+   * @throws ConcurrentModificationException if it was lost before: another process may have owned
+   *     it since
    */
   @Override
   public void unlock() {
@@ -215,7 +226,7 @@ public final class QuorateLock implements Lock {
         // The release continues in the background if the cluster does not respond.
         CompletableFuture<Void> released = owned.release();
         long deadline = System.nanoTime() + config.requestTimeout().toNanos();
-        var unused = uninterruptibly(() -> await(released, deadline).isPresent());
+        uninterruptibly(() -> await(released, deadline).isPresent());
         if (lost) {
           throw lost();
         }

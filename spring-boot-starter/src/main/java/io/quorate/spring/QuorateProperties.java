@@ -9,7 +9,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Properties of the client.
  *
- * @param placement addresses of the placement drivers, HOST:PORT,HOST:PORT or a list; without them there is no client
+ * @param placement addresses of the placement drivers, HOST:PORT,HOST:PORT or a list; without them
+ *     there is no client
  * @param user name of the user, if the cluster has authentication enabled
  * @param password of the user
  * @param requestTimeout deadline of a request, including all attempts

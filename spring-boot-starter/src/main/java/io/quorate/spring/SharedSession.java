@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One session of this process, replaced when it is lost. Thread-safe; blocks while a session is made. */
+/**
+ * One session of this process, replaced when it is lost. Thread-safe; blocks while a session is
+ * made.
+ */
 public final class SharedSession implements AutoCloseable {
   private final KvClient client;
   private final Duration ttl;

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that serves etcd's API without data of its own: a port with a gateway. Start and close it on the same
- * thread.
+ * A process that serves etcd's API without data of its own: a port with a gateway. Start and close
+ * it on the same thread.
  *
  * @hidden
  */
@@ -58,7 +58,8 @@ public final class GatewayNode implements AutoCloseable {
    * @param progressEvery interval of progress notifications on idle watches
    * @param key cluster key; without it the gateway has only the permissions of an anonymous client
    * @param memory memory for requests
-   * @param forwarding etcd cluster that receives the calls until a migration opens this cluster; absent: none
+   * @param forwarding etcd cluster that receives the calls until a migration opens this cluster;
+   *     absent: none
    */
   public record Setup(
       HostPort listen,
@@ -214,8 +215,8 @@ public final class GatewayNode implements AutoCloseable {
   }
 
   /**
-   * Returns the member id for response headers. It depends only on the address, and differs from all store ids, which
-   * are small numbers.
+   * Returns the member id for response headers. It depends only on the address, and differs from
+   * all store ids, which are small numbers.
    */
   private static long member(String address) {
     CRC32C sum = new CRC32C();

@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.GivenUp;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers a store with PD when it starts, and retries while PD is unreachable.
+ *
  * <p>Owner: {@link StoreNode}. Blocks the thread that starts the node.
  */
 final class JoinClient {
@@ -86,7 +88,10 @@ final class JoinClient {
     return joined;
   }
 
-  /** Returns whether PD lists the store as retired by draining. A store that was given up may hold the only copy of some data. */
+  /**
+   * Returns whether PD lists the store as retired by draining. A store that was given up may hold
+   * the only copy of some data.
+   */
   private boolean isRetired(StoreIdentity identity) {
     placement.identify(identity.clusterId(), 0, 0);
     return identity.joined()
@@ -99,11 +104,11 @@ final class JoinClient {
   }
 
   /**
-   * Registers a running store that PD does not know. Never blocks. If it fails, PD's next refusal triggers the next
-   * attempt.
+   * Registers a running store that PD does not know. Never blocks. If it fails, PD's next refusal
+   * triggers the next attempt.
    */
   static void announce(PlacementClient placement, StoreDescriptor self) {
-    var unused = placement.joinStore(self).whenComplete((response, failure) -> {
+    Futures.onComplete(placement.joinStore(self), (response, failure) -> {
       if (failure == null) {
         LOG.info("store registered with PD again: store={}", self.id());
       } else {

@@ -27,8 +27,9 @@ final class PartConfigs {
   private PartConfigs() {}
 
   /**
-   * Returns the maximum size of a peer message. It does not depend on the store's identity, which is not known yet when
-   * the port is bound, nor on its limits: the log may have entries that were accepted under higher ones.
+   * Returns the maximum size of a peer message. It does not depend on the store's identity, which
+   * is not known yet when the port is bound, nor on its limits: the log may have entries that were
+   * accepted under higher ones.
    */
   static int peerMessageBytes() {
     return RaftConfig.defaults(1, 1, 1)
@@ -41,7 +42,10 @@ final class PartConfigs {
     return 2 * Math.max(requestBytes, RequestLimits.DEFAULT.bytes()) + (5 << 20);
   }
 
-  /** Returns the limits that take effect. A higher value does not prevent the start, since etcd accepts any. */
+  /**
+   * Returns the limits that take effect. A higher value does not prevent the start, since etcd
+   * accepts any.
+   */
   private static RequestLimits requestLimits(
       StoreLimits configured, int txnOperations, RequestMemory memory) {
     RequestLimits limits = new RequestLimits(

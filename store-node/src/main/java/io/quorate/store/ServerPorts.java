@@ -25,8 +25,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The two ports of a server. They are bound before its placement driver and its store start, and serve both. Used by the thread that
- * starts the server.
+ * The two ports of a server. They are bound before its placement driver and its store start, and
+ * serve both. Used by the thread that starts the server.
  *
  * @hidden
  */
@@ -41,7 +41,8 @@ public final class ServerPorts {
   /**
    * Binds the ports.
    *
-   * @param opened receives what the caller must close after the store and PD, also if this constructor fails
+   * @param opened receives what the caller must close after the store and PD, also if this
+   *     constructor fails
    * @throws StoreStartException if an address cannot be bound
    */
   public ServerPorts(
@@ -85,7 +86,8 @@ public final class ServerPorts {
   }
 
   /**
-   * Starts the store. Its own client finds PD within the process, and reaches other servers at their peer ports.
+   * Starts the store. Its own client finds PD within the process, and reaches other servers at
+   * their peer ports.
    *
    * @param clientTls of the connections to the client ports of separate stores and older servers
    * @param failure completes with the reason if the store must stop waiting for PD

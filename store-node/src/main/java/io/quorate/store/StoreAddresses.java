@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param peer address for other stores; port 0 selects any free one
  * @param advertisedClient address that clients use; if empty, the listener's address
  * @param advertisedPeer address that other stores use; if empty, the listener's address
- *
  * @hidden
  */
 @Internal

@@ -23,7 +23,8 @@ import java.util.function.Consumer;
  * @param dataDir data directory; created if it does not exist
  * @param labels location of the store, by convention from general to specific (zone, rack, host)
  * @param pdTimeout how long the start waits for a placement driver and for the cluster's bootstrap
- * @param shutdownTimeout maximum time of a clean stop, for leadership transfers and pending requests
+ * @param shutdownTimeout maximum time of a clean stop, for leadership transfers and pending
+ *     requests
  * @param storeBeat heartbeat interval of the store
  * @param regionBeat heartbeat interval of an unchanged region
  * @param oracleTimeout timeout of a revision request
@@ -36,8 +37,8 @@ import java.util.function.Consumer;
  * @param key cluster key for authentication; absent: callers are not authenticated
  * @param watchProgress interval of progress notifications on idle etcd watches; at least 100 ms
  * @param database sizes of the database
- * @param keepAlive when to close a connection that does not respond; its timeout also limits PD's response to a
- *     heartbeat
+ * @param keepAlive when to close a connection that does not respond; its timeout also limits PD's
+ *     response to a heartbeat
  * @param space how much of the disk stays free
  * @param requestLog what is logged and traced of requests
  */
@@ -67,7 +68,9 @@ public record StoreConfig(
   /** Default of etcd's {@code --watch-progress-notify-interval}. */
   public static final Duration WATCH_PROGRESS = Duration.ofMinutes(10);
 
-  /** Default of {@link RaftDatabaseConfig#walBypassAfterBytes} in a store: the size of one memtable. */
+  /**
+   * Default of {@link RaftDatabaseConfig#walBypassAfterBytes} in a store: the size of one memtable.
+   */
   public static final long WAL_BYPASS_AFTER_BYTES = 16L << 20;
 
   private static final Duration WATCH_PROGRESS_MIN = Duration.ofMillis(100);
@@ -132,10 +135,11 @@ public record StoreConfig(
   /**
    * Election timing of a store's Raft groups.
    *
-   * @param electionTimeout time without a message from the leader after which followers start an election; a random
-   *     delay of up to half of it is added
+   * @param electionTimeout time without a message from the leader after which followers start an
+   *     election; a random delay of up to half of it is added
    * @param heartbeat heartbeat interval of a leader; at most a third of the election timeout
-   * @param silence time without a response after which the Raft connection to another store is replaced; 1 s to 10 min
+   * @param silence time without a response after which the Raft connection to another store is
+   *     replaced; 1 s to 10 min
    */
   public record RaftTimings(Duration electionTimeout, Duration heartbeat, Duration silence) {
     public RaftTimings {

@@ -7,12 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Identity of a store, which is bound to its data directory. A store with a wiped directory is a new store.
+ * Identity of a store, which is bound to its data directory. A store with a wiped directory is a
+ * new store.
  *
  * @param clusterId id of its cluster; 0 before it has joined
  * @param store id assigned by PD; {@link StoreId#NONE} before it has joined
  * @param incarnation random number of the data directory; never 0
- *
  * @hidden
  */
 @Internal

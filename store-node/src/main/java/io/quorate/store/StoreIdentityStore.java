@@ -9,9 +9,11 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * Keeps the identity of a store in its data directory, which it locks against a second process. Blocks on disk I/O.
+ * Keeps the identity of a store in its data directory, which it locks against a second process.
+ * Blocks on disk I/O.
  *
- * <p>Owner: {@link StoreNode}, from its start to its end. Thread: the one that starts or closes the node.
+ * <p>Owner: {@link StoreNode}, from its start to its end. Thread: the one that starts or closes the
+ * node.
  */
 final class StoreIdentityStore implements AutoCloseable {
   private static final String IDENTITY = "identity";

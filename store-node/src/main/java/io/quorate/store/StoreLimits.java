@@ -7,18 +7,21 @@ import io.quorate.model.Protocol;
 import java.time.Duration;
 
 /**
- * Limits for client requests to a store. A request beyond them fails immediately, with the name of the limit.
+ * Limits for client requests to a store. A request beyond them fails immediately, with the name of
+ * the limit.
  *
- * @param requestBytes maximum size of one request; a larger one is refused as too large. At most 16 MiB and an eighth of
- *     {@code memoryBytes} take effect
- * @param messageBytes maximum size of one message, which contains a batch of requests; a larger one closes the stream
- * @param streamRequests maximum number of requests of one stream without a delivered response; further ones fail as
- *     "busy"
+ * @param requestBytes maximum size of one request; a larger one is refused as too large. At most 16
+ *     MiB and an eighth of {@code memoryBytes} take effect
+ * @param messageBytes maximum size of one message, which contains a batch of requests; a larger one
+ *     closes the stream
+ * @param streamRequests maximum number of requests of one stream without a delivered response;
+ *     further ones fail as "busy"
  * @param queuedBytes maximum size of the pending requests of the store; further ones fail as "busy"
  * @param answerBytes size at which a message of responses is sent
- * @param answerBacklogBytes maximum size of the undelivered responses of one stream; beyond it no requests are read
- *     from the stream
- * @param memoryBytes memory for all requests, see {@link RequestMemory}; 0: the default part of the heap
+ * @param answerBacklogBytes maximum size of the undelivered responses of one stream; beyond it no
+ *     requests are read from the stream
+ * @param memoryBytes memory for all requests, see {@link RequestMemory}; 0: the default part of the
+ *     heap
  * @param memoryWait how long a request may wait for memory before it is refused
  */
 @Api

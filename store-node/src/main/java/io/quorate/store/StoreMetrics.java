@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Registers the metrics that belong to no single component of the store. Owner: {@link StoreNode}. Thread-safe. */
+/**
+ * Registers the metrics that belong to no single component of the store. Owner: {@link StoreNode}.
+ * Thread-safe.
+ */
 final class StoreMetrics {
 
   /** The time series of single namespaces other than {@code default}. */
@@ -171,7 +174,10 @@ final class StoreMetrics {
         .register(registry);
   }
 
-  /** Returns the source of the page {@code /metrics} of the client port, if the registry has one. All tenants reach that port. */
+  /**
+   * Returns the source of the page {@code /metrics} of the client port, if the registry has one.
+   * All tenants reach that port.
+   */
   static Optional<Supplier<String>> scrape(MeterRegistry metrics) {
     return metrics instanceof PrometheusMeterRegistry registry
         ? Optional.of(() -> withoutTenants(registry.scrape()))

@@ -31,7 +31,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the parts of a store that serve namespaces, and the background work that reaches them by clients. Thread-safe. */
+/**
+ * Connects the parts of a store that serve namespaces, and the background work that reaches them by
+ * clients. Thread-safe.
+ */
 final class StoreNamespaces {
   private final LeaseReaperLoop leases;
   private final LockReaperLoop locks;

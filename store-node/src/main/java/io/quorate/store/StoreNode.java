@@ -60,6 +60,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One store process. Starts its components and stops them in reverse order.
+ *
  * <p>Start and close block the owner's thread. Everything else runs on the components' threads.
  */
 @Api
@@ -96,11 +97,12 @@ public final class StoreNode implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Starts a store: opens its data directory, binds its ports, joins the cluster and serves its regions. An empty
-   * directory makes a new store. Waits for a placement driver up to the configured timeout.
+   * Starts a store: opens its data directory, binds its ports, joins the cluster and serves its
+   * regions. An empty directory makes a new store. Waits for a placement driver up to the
+   * configured timeout.
    *
-   * @throws StoreStartException if the store cannot start, with the reason and the solution in one line; all components
-   *     are then stopped
+   * @throws StoreStartException if the store cannot start, with the reason and the solution in one
+   *     line; all components are then stopped
    */
   public static StoreNode start(StoreConfig config) {
     return start(config, new SimpleMeterRegistry());
@@ -327,8 +329,8 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * Stops the store if the cluster has a key and this store has none. It could not authenticate callers, while the
-   * other processes do.
+   * Stops the store if the cluster has a key and this store has none. It could not authenticate
+   * callers, while the other processes do.
    */
   private void stopIfClusterKeyIsMissing(String reason) {
     if (config.key().isEmpty()) {
@@ -374,7 +376,10 @@ public final class StoreNode implements AutoCloseable {
     opened.push(namespaces.listen(gateway, new GrpcMetrics(metrics), ports.clients()));
   }
 
-  /** Returns the configuration of the store's own client, which it uses for requests to other regions. */
+  /**
+   * Returns the configuration of the store's own client, which it uses for requests to other
+   * regions.
+   */
   private ClientConfig self() {
     return PartConfigs.ownClient(
         config,
@@ -424,7 +429,8 @@ public final class StoreNode implements AutoCloseable {
   /**
    * Returns the regions of the store.
    *
-   * @deprecated exposes internal types; use a client, {@link #ledRegions} or {@link #pendingStartup}
+   * @deprecated exposes internal types; use a client, {@link #ledRegions} or
+   *     {@link #pendingStartup}
    */
   @Deprecated
   public StoreEngine engine() {
@@ -432,8 +438,8 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes with the reason when the disk has failed or the store cannot belong to its cluster.
-   * It must be closed then.
+   * Returns a future that completes with the reason when the disk has failed or the store cannot
+   * belong to its cluster. It must be closed then.
    */
   public CompletableFuture<String> failure() {
     return health.failure();
@@ -444,7 +450,10 @@ public final class StoreNode implements AutoCloseable {
     return readiness.trouble();
   }
 
-  /** Describes in one line that the disk is stalled, so that the store serves no region; empty if it is not. */
+  /**
+   * Describes in one line that the disk is stalled, so that the store serves no region; empty if it
+   * is not.
+   */
   public String diskStall() {
     return engine.raft().diskStall();
   }
@@ -455,8 +464,9 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * Stops the store cleanly and in limited time: transfers leaderships, waits for pending requests, and closes
-   * everything. Requests without a response by then have an unknown outcome for their clients.
+   * Stops the store cleanly and in limited time: transfers leaderships, waits for pending requests,
+   * and closes everything. Requests without a response by then have an unknown outcome for their
+   * clients.
    */
   @Override
   public synchronized void close() {
@@ -479,7 +489,8 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * Stops the store as if its process was killed: no leadership is transferred, and no responses are sent. For tests.
+   * Stops the store as if its process was killed: no leadership is transferred, and no responses
+   * are sent. For tests.
    */
   public synchronized void kill() {
     if (!closed) {

@@ -22,13 +22,15 @@ import java.util.function.Supplier;
  * What differs between a store in a process of its own and a store in a server.
  *
  * @param ports returns the ports, and pushes what the store must close
- * @param server whether the store serves the SDK on its peer port, too, and its own client uses the peer ports of other servers
+ * @param server whether the store serves the SDK on its peer port, too, and its own client uses the
+ *     peer ports of other servers
  * @param pd addresses at which the store's own client finds PD
  * @param clientTls of that client's connections to the client ports of other processes
  * @param advertisesTls whether the advertised client address has TLS
  * @param failure completes with the reason if the store must stop waiting for PD
  * @param health returns the health of the other parts of the process
- * @param memberId returns the id of the process in etcd's API, when its store has joined and before it serves
+ * @param memberId returns the id of the process in etcd's API, when its store has joined and before
+ *     it serves
  * @param member the PD member in the process
  */
 record StoreProcess(

@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param clients configuration of the client port
  * @param peers configuration of the peer port
  * @param outbound configuration of the connections to other stores and placement drivers
- *
  * @hidden
  */
 @Internal

@@ -8,7 +8,10 @@ import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.WatchService;
 import java.time.Duration;
 
-/** Takes a store out of service, before its parts are closed. Blocks the thread that closes the store. */
+/**
+ * Takes a store out of service, before its parts are closed. Blocks the thread that closes the
+ * store.
+ */
 record StoreShutdown(
     StoreConfig config,
     StoreId store,

@@ -17,7 +17,10 @@ import java.util.concurrent.ExecutorService;
 
 @AnalyzeClasses(packages = "io.quorate.store", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
-  /** The named types are released. They stay in the package that assembles the packages that use them. */
+  /**
+   * The named types are released. They stay in the package that assembles the packages that use
+   * them.
+   */
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles = slices()
       .matching("io.quorate.(**)")

@@ -28,9 +28,10 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends what the API servers of a Kubernetes cluster send. Of 100 writes, 90 renew the lease object of a node, 6 create or
- * delete a pod, and 4 record an event under one of etcd's leases. All are conditional transactions. Watches, progress requests,
- * lists and compactions run beside them. The writes are thread-safe; the other methods belong to the owner's thread.
+ * Sends what the API servers of a Kubernetes cluster send. Of 100 writes, 90 renew the lease object
+ * of a node, 6 create or delete a pod, and 4 record an event under one of etcd's leases. All are
+ * conditional transactions. Watches, progress requests, lists and compactions run beside them. The
+ * writes are thread-safe; the other methods belong to the owner's thread.
  */
 public final class ControlPlane implements LoadGenerator.Request, AutoCloseable {
   private static final int NODE_PERCENT = 90;
@@ -120,7 +121,7 @@ public final class ControlPlane implements LoadGenerator.Request, AutoCloseable 
         .task("progress requests", () -> allWatches().forEach(ResourceWatch::requestProgress))
         .every(PROGRESS_PAUSE);
     repeat("list", options.listSeconds, lists, () -> {
-      var unused = pods.list();
+      pods.list();
     });
     if (options.compactSeconds > 0) {
       repeat("compaction", options.compactSeconds, compactions, this::compact);
@@ -140,7 +141,10 @@ public final class ControlPlane implements LoadGenerator.Request, AutoCloseable 
         .every(Duration.ofSeconds(seconds));
   }
 
-  /** Like an API server, records the compaction in a key, and compacts at the revision of the previous record. */
+  /**
+   * Like an API server, records the compaction in a key, and compacts at the revision of the
+   * previous record.
+   */
   private void compact() {
     PutRequest record = PutRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8(options.prefix + "compact_rev_key"))
@@ -212,7 +216,8 @@ public final class ControlPlane implements LoadGenerator.Request, AutoCloseable 
   }
 
   /**
-   * Waits for the last events, and compares each watch with a list. Call it once, after the last write has ended.
+   * Waits for the last events, and compares each watch with a list. Call it once, after the last
+   * write has ended.
    *
    * @return descriptions of missing or wrong events, and of failed lists or compactions
    */
@@ -230,7 +235,9 @@ public final class ControlPlane implements LoadGenerator.Request, AutoCloseable 
     return violations;
   }
 
-  /** Lists again while a watch differs, since events of expired objects may still be on their way. */
+  /**
+   * Lists again while a watch differs, since events of expired objects may still be on their way.
+   */
   private static List<String> compare(
       ResourceStore store, List<ResourceWatch> watches, long deadline) throws InterruptedException {
     while (true) {

@@ -17,7 +17,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code quorate bench control-plane}: measures the load of Kubernetes on any server of etcd's API. */
+/**
+ * {@code quorate bench control-plane}: measures the load of Kubernetes on any server of etcd's API.
+ */
 @Command(
     name = "control-plane",
     description = {
@@ -59,7 +61,7 @@ public final class ControlPlaneCommand implements Callable<Integer> {
     try (ControlPlane plane = ControlPlane.start(endpoints, options)) {
       LoadGenerator loop = pace.start(plane);
       Thread.sleep(measurement.warmUp().toMillis());
-      var unused = plane.takeEventDelays();
+      plane.takeEventDelays();
       LoadResult result =
           loop.measure(system, "control-plane", measurement.time(), measurement.pids());
       Histogram delays = plane.takeEventDelays();

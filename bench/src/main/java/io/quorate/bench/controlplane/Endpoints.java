@@ -31,7 +31,10 @@ final class Endpoints implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the connection with this number, counted in a circle. Like etcd's client, skips servers that are not connected. */
+  /**
+   * Returns the connection with this number, counted in a circle. Like etcd's client, skips servers
+   * that are not connected.
+   */
   ManagedChannel channel(long number) {
     List<ManagedChannel> ready = channels.stream()
         .filter(

@@ -5,9 +5,9 @@ import io.quorate.proto.etcd.mvcc.KeyValue;
 import java.util.stream.IntStream;
 
 /**
- * What an API server knows of one resource: a list, and the events since then. The previous value in each event must be the
- * cached object, so a missing, repeated or wrong event shows at the next event of its object or at the next list. Not
- * thread-safe.
+ * What an API server knows of one resource: a list, and the events since then. The previous value
+ * in each event must be the cached object, so a missing, repeated or wrong event shows at the next
+ * event of its object or at the next list. Not thread-safe.
  */
 final class ObjectCache {
   private final Resource resource;

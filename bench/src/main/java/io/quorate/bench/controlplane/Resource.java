@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /**
- * A kind of object of Kubernetes, with a fixed number of names. An object is identified by its number. Immutable.
+ * A kind of object of Kubernetes, with a fixed number of names. An object is identified by its
+ * number. Immutable.
  *
  * @param prefix of the keys; the number follows it with eight digits
  */
@@ -24,7 +25,9 @@ record Resource(String prefix, int objects, int valueBytes) {
     return key(0);
   }
 
-  /** Returns the key after that of the last object. Objects of an earlier, larger run lie beyond it. */
+  /**
+   * Returns the key after that of the last object. Objects of an earlier, larger run lie beyond it.
+   */
   ByteString end() {
     return key(objects - 1).concat(ByteString.copyFrom(new byte[1]));
   }

@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Writes and lists one resource with the requests of an API server's storage layer. Thread-safe. */
+/**
+ * Writes and lists one resource with the requests of an API server's storage layer. Thread-safe.
+ */
 final class ResourceStore {
   private static final int PAGE_KEYS = 500;
 

@@ -14,8 +14,8 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One API server's watch of one resource, with previous values, on a stream of its own. After a failure it resumes at the next
- * server. Thread-safe.
+ * One API server's watch of one resource, with previous values, on a stream of its own. After a
+ * failure it resumes at the next server. Thread-safe.
  */
 final class ResourceWatch {
   private final Endpoints endpoints;
@@ -126,7 +126,10 @@ final class ResourceWatch {
     return events;
   }
 
-  /** Returns whether waiting for further events is useless: each acknowledged write has one, or the watch has ended. */
+  /**
+   * Returns whether waiting for further events is useless: each acknowledged write has one, or the
+   * watch has ended.
+   */
   synchronized boolean isComplete() {
     return missing() <= 0 || cancelled != null;
   }
@@ -155,7 +158,10 @@ final class ResourceWatch {
         .toList();
   }
 
-  /** Expired objects and writes with an unknown outcome have events too, so the result may be negative. */
+  /**
+   * Expired objects and writes with an unknown outcome have events too, so the result may be
+   * negative.
+   */
   private long missing() {
     return store.writes() - writesBefore - events;
   }

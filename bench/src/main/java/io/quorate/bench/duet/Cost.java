@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
  * @param threadNanos processor time by thread name
  */
 record Cost(long operations, Map<String, Long> threadNanos) {
-  /** Threads of flushes, compactions and the garbage collection of versions, with names cut as the kernel does. */
+  /**
+   * Threads of flushes, compactions and the garbage collection of versions, with names cut as the
+   * kernel does.
+   */
   private static final Pattern BACKGROUND =
       Pattern.compile("rocksdb:.*|region-(history|compacti|blobs).*");
 

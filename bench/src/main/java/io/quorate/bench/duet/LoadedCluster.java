@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class LoadedCluster implements AutoCloseable {
   private static final int CREATES_IN_FLIGHT = 512;
 
-  /** Six servers that have just started saturate a small machine for seconds. A duet does not judge latency. */
+  /**
+   * Six servers that have just started saturate a small machine for seconds. A duet does not judge
+   * latency.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(20);

@@ -9,22 +9,26 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Cost per operation of the candidate divided by that of the baseline, with a 90 % confidence interval. So each bound by itself
- * holds with 95 %. Immutable.
+ * Cost per operation of the candidate divided by that of the baseline, with a 90 % confidence
+ * interval. So each bound by itself holds with 95 %. Immutable.
  *
  * @param value NaN if a cluster completed no operation
  */
 record Ratio(double value, double low, double high) {
-  /** One-sided 95 % quantiles of Student's t for 1, 2, … degrees of freedom. The last one also stands for all higher degrees. */
+  /**
+   * One-sided 95 % quantiles of Student's t for 1, 2, … degrees of freedom. The last one also
+   * stands for all higher degrees.
+   */
   private static final double[] T = {
     6.314, 2.920, 2.353, 2.132, 2.015, 1.943, 1.895, 1.860, 1.833, 1.812, 1.796, 1.782, 1.771,
     1.761, 1.753
   };
 
   /**
-   * Estimates the ratio from the sums over all windows, so that work that comes in bursts counts with its true weight. The error
-   * is the jackknife's, over the windows or over the rounds, whichever is greater: the windows of a round share the luck of their
-   * processes, such as the compiled code and the places of the leaders.
+   * Estimates the ratio from the sums over all windows, so that work that comes in bursts counts
+   * with its true weight. The error is the jackknife's, over the windows or over the rounds,
+   * whichever is greater: the windows of a round share the luck of their processes, such as the
+   * compiled code and the places of the leaders.
    */
   static Ratio of(List<Window> windows, ToLongFunction<Cost> nanos) {
     double log = logRatio(windows, nanos);

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * Processor time of the threads of some processes at one moment, from Linux's /proc. Immutable.
  *
  * @param threads by thread id
- * @param processNanos time of the processes, which includes the threads that have ended; each process rounds it down to ticks
+ * @param processNanos time of the processes, which includes the threads that have ended; each
+ *     process rounds it down to ticks
  */
 record ThreadTimes(Map<Long, ThreadTime> threads, long processNanos, int processes) {
   /** Name of the time of threads that have ended between two readings. */
@@ -56,7 +57,9 @@ record ThreadTimes(Map<Long, ThreadTime> threads, long processNanos, int process
     }
   }
 
-  /** Returns the nanoseconds since an earlier reading by thread name, without the names' numbers. */
+  /**
+   * Returns the nanoseconds since an earlier reading by thread name, without the names' numbers.
+   */
   Map<String, Long> since(ThreadTimes earlier) {
     Map<String, Long> byName = new TreeMap<>();
     threads.forEach((id, now) -> {

@@ -2,7 +2,10 @@ package io.quorate.bench.duet;
 
 /** Whether the candidate costs more than the baseline, from the best to the worst result. Pure. */
 enum Verdict {
-  /** The foreground cost is certainly less than 5 % higher, and no loss shows with the background work. */
+  /**
+   * The foreground cost is certainly less than 5 % higher, and no loss shows with the background
+   * work.
+   */
   PASS(0),
   /** The error is too large to exclude a loss of 5 %, or nothing was measured. */
   UNKNOWN(5),
@@ -20,8 +23,8 @@ enum Verdict {
   /**
    * Judges one load.
    *
-   * @param total includes the background work. Its bursts make the interval wide, so it can prove a loss but need not exclude
-   *     one.
+   * @param total includes the background work. Its bursts make the interval wide, so it can prove a
+   *     loss but need not exclude one.
    */
   static Verdict of(Ratio foreground, Ratio total) {
     if (isLoss(foreground) || isLoss(total)) {

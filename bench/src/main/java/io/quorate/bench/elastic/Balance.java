@@ -69,7 +69,9 @@ record Balance(Map<Long, Share> shares) {
 
   /**
    * Returns whether no store deviates from the mean by more than the tolerance.
-   * <p>With few leaders, a deviation of one leader is always accepted, since leaders cannot be divided.
+   *
+   * <p>With few leaders, a deviation of one leader is always accepted, since leaders cannot be
+   * divided.
    */
   boolean isWithin(double tolerance) {
     double leaders = shares.values().stream().mapToInt(Share::leaders).average().orElse(0);

@@ -16,7 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench balance}: measures how evenly bytes and leaders are distributed over the stores. */
+/**
+ * {@code quorate bench balance}: measures how evenly bytes and leaders are distributed over the
+ * stores.
+ */
 @Command(
     name = "balance",
     description = {

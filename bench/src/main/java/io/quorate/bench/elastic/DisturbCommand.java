@@ -24,7 +24,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench disturb}: measures how splits or leader transfers affect concurrent writes. */
+/**
+ * {@code quorate bench disturb}: measures how splits or leader transfers affect concurrent writes.
+ */
 @Command(
     name = "disturb",
     description = {
@@ -177,7 +179,9 @@ public final class DisturbCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns how long the operator ran, if it succeeded. The caller has waited one second for it. */
+  /**
+   * Returns how long the operator ran, if it succeeded. The caller has waited one second for it.
+   */
   private static Optional<Long> ended(AdminClient admin, OperatorStatus ordered) {
     return admin.listOperators(ENDED_LISTED).join().stream()
         .filter(operator -> operator.getNumber() == ordered.getNumber()

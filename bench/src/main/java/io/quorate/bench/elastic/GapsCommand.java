@@ -3,6 +3,7 @@ package io.quorate.bench.elastic;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.io.BufferedReader;
@@ -20,7 +21,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench gaps}: measures how long a fault keeps regions from acknowledging writes. */
+/**
+ * {@code quorate bench gaps}: measures how long a fault keeps regions from acknowledging writes.
+ */
 @Command(
     name = "gaps",
     description = {
@@ -69,7 +72,7 @@ public final class GapsCommand implements Callable<Integer> {
   private void write(QuorateClient client, Bytes key, AtomicLong dueNanos) {
     // Random pauses keep the regions apart, so that some put starts right at a fault.
     long pause = ThreadLocalRandom.current().nextLong(2 * pauseMillis + 1);
-    var unused = client.put(key, key).whenComplete((result, failure) -> {
+    Futures.onComplete(client.put(key, key), (result, failure) -> {
       if (failure == null) {
         long now = System.nanoTime();
         record(now - dueNanos.getAndSet(now + TimeUnit.MILLISECONDS.toNanos(pause)));

@@ -19,7 +19,10 @@ import io.quorate.proto.StoreStats;
 import java.util.List;
 import java.util.Map;
 
-/** A store without data. It joins PD, lives as long as its channels, and reports the regions whose first replica it holds. Used by one thread at a time. */
+/**
+ * A store without data. It joins PD, lives as long as its channels, and reports the regions whose
+ * first replica it holds. Used by one thread at a time.
+ */
 final class SimulatedStore implements HeartbeatListener {
   /** A real store reports an unchanged region as often. */
   private static final int REGION_HEARTBEAT_SECONDS = 10;

@@ -1,4 +1,7 @@
-/** Benchmarks of scaling: balance of a cluster, and the effect of splits and leader transfers on writes. */
+/**
+ * Benchmarks of scaling: balance of a cluster, and the effect of splits and leader transfers on
+ * writes.
+ */
 @NullMarked
 package io.quorate.bench.elastic;
 

@@ -22,14 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a limited number of requests in progress, and records their latencies and failures. Either one thread sends them on a
- * {@link Schedule}, or closed-loop clients each send the next after a response. Thread-safe.
+ * Keeps a limited number of requests in progress, and records their latencies and failures. Either
+ * one thread sends them on a {@link Schedule}, or closed-loop clients each send the next after a
+ * response. Thread-safe.
  */
 public final class LoadGenerator {
   private static final Logger LOG = LoggerFactory.getLogger(LoadGenerator.class);
   private static final long RESPONSE_TIMEOUT_SECONDS = 120;
 
-  /** Delay of a client after a failure, so that it does not flood a server that refuses requests. */
+  /**
+   * Delay of a client after a failure, so that it does not flood a server that refuses requests.
+   */
   private static final Executor AFTER_FAILURE =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
@@ -40,7 +43,10 @@ public final class LoadGenerator {
     ASYNC
   }
 
-  /** Sends one request of a closed-loop client. Clients call it concurrently. An exception counts as a failed request. */
+  /**
+   * Sends one request of a closed-loop client. Clients call it concurrently. An exception counts as
+   * a failed request.
+   */
   @FunctionalInterface
   public interface Request {
     CompletableFuture<?> send(SplittableRandom random);
@@ -74,7 +80,10 @@ public final class LoadGenerator {
     this.free = new Semaphore(maxInFlight);
   }
 
-  /** Sends requests on the calling thread until the schedule ends. Does not wait for the last responses. */
+  /**
+   * Sends requests on the calling thread until the schedule ends. Does not wait for the last
+   * responses.
+   */
   public void send(Schedule schedule, ScheduledRequest request) throws InterruptedException {
     long began = System.nanoTime();
     boolean sent = true;
@@ -107,7 +116,10 @@ public final class LoadGenerator {
     });
   }
 
-  /** Sends numbered requests on the calling thread, and waits for all responses. Failures are only counted. */
+  /**
+   * Sends numbered requests on the calling thread, and waits for all responses. Failures are only
+   * counted.
+   */
   @CanIgnoreReturnValue
   public LoadGenerator sendAll(long count, LongFunction<CompletableFuture<?>> request)
       throws InterruptedException {
@@ -116,7 +128,10 @@ public final class LoadGenerator {
     return this;
   }
 
-  /** Like {@link #sendAll}, for the data that a benchmark needs: the first failure ends it and is thrown. */
+  /**
+   * Like {@link #sendAll}, for the data that a benchmark needs: the first failure ends it and is
+   * thrown.
+   */
   public void prepare(long count, LongFunction<CompletableFuture<?>> request)
       throws InterruptedException {
     Schedule untilFailure = (number, now) -> errors() == 0 ? now : Schedule.END;
@@ -128,7 +143,10 @@ public final class LoadGenerator {
     }
   }
 
-  /** Sends numbered requests on a new thread, until {@link #stop}. An exception counts as a failed request. */
+  /**
+   * Sends numbered requests on a new thread, until {@link #stop}. An exception counts as a failed
+   * request.
+   */
   public LoadGenerator start(Schedule schedule, LongFunction<CompletableFuture<?>> request) {
     Runnable sender = () -> {
       try {
@@ -142,7 +160,10 @@ public final class LoadGenerator {
     return this;
   }
 
-  /** Starts a closed-loop client for each request that may be in progress. They run until {@link #stop}. */
+  /**
+   * Starts a closed-loop client for each request that may be in progress. They run until
+   * {@link #stop}.
+   */
   @CanIgnoreReturnValue
   public LoadGenerator startClients(Request request) {
     // With a fixed seed, each run would repeat the keys that the previous one has cached.
@@ -200,7 +221,10 @@ public final class LoadGenerator {
         own);
   }
 
-  /** Returns the latencies of the successful requests since the last call, in nanoseconds from their sending. */
+  /**
+   * Returns the latencies of the successful requests since the last call, in nanoseconds from their
+   * sending.
+   */
   public Histogram interval() {
     return recorder.getIntervalHistogram();
   }
@@ -221,7 +245,10 @@ public final class LoadGenerator {
     free.release(maxInFlight);
   }
 
-  /** Ends the load for good, and waits for the last responses. Throws if it has ended early: its figures would be wrong. */
+  /**
+   * Ends the load for good, and waits for the last responses. Throws if it has ended early: its
+   * figures would be wrong.
+   */
   public void stop() throws InterruptedException {
     stopped = true;
     Exception failure = senderFailure;
@@ -251,7 +278,8 @@ public final class LoadGenerator {
   }
 
   /**
-   * Sends requests of one client until a response is not available immediately. That response then continues the loop.
+   * Sends requests of one client until a response is not available immediately. That response then
+   * continues the loop.
    */
   private void runAsync(Supplier<CompletableFuture<?>> client) {
     while (!stopped) {

@@ -70,7 +70,9 @@ public record LoadResult(
         errors);
   }
 
-  /** A running process has resident memory. Without any, no server was named or none could be read. */
+  /**
+   * A running process has resident memory. Without any, no server was named or none could be read.
+   */
   private String serverCost() {
     return servers.residentBytes() == 0
         ? "servers not measured"

@@ -3,7 +3,9 @@ package io.quorate.bench.generator;
 import io.quorate.concurrent.TokenBucket;
 import java.time.Duration;
 
-/** Decides when each request of a load is due. Times are nanoseconds since the start of the load. */
+/**
+ * Decides when each request of a load is due. Times are nanoseconds since the start of the load.
+ */
 @FunctionalInterface
 public interface Schedule {
   /** The due time that ends a load. */
@@ -20,7 +22,10 @@ public interface Schedule {
     return (number, now) -> (long) (number * 1e9 / perSecond);
   }
 
-  /** Returns a schedule for one load that makes up for at most 100 ms of a delay, so that no flood follows a stall. */
+  /**
+   * Returns a schedule for one load that makes up for at most 100 ms of a delay, so that no flood
+   * follows a stall.
+   */
   static Schedule atMost(double perSecond) {
     TokenBucket rate = new TokenBucket(perSecond, perSecond / 10);
     return (number, now) -> now + rate.reserve(1, now);

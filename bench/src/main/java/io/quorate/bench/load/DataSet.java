@@ -40,7 +40,10 @@ public final class DataSet {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns a value that cannot be compressed. It starts with the number of its key, if it is long enough. */
+  /**
+   * Returns a value that cannot be compressed. It starts with the number of its key, if it is long
+   * enough.
+   */
   byte[] value(int number, SplittableRandom random) {
     byte[] bytes = new byte[valueBytes];
     random.nextBytes(bytes);
@@ -55,12 +58,17 @@ public final class DataSet {
         && (valueBytes < Integer.BYTES || ByteBuffer.wrap(value).getInt() == number);
   }
 
-  /** Returns a function that draws numbers of keys: uniformly, or with YCSB's zipfian distribution. */
+  /**
+   * Returns a function that draws numbers of keys: uniformly, or with YCSB's zipfian distribution.
+   */
   ToIntFunction<SplittableRandom> distribution(boolean zipfian) {
     return zipfian ? Zipfian.of(keys) : random -> random.nextInt(keys);
   }
 
-  /** A class of its own, since the rehearsal loads the options of all benchmarks without YCSB's jars. */
+  /**
+   * A class of its own, since the rehearsal loads the options of all benchmarks without YCSB's
+   * jars.
+   */
   private static final class Zipfian {
     private Zipfian() {}
 

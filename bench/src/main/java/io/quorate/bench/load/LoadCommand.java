@@ -30,7 +30,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench load}: closed-loop requests through the Java SDK, or through another system's client. */
+/**
+ * {@code quorate bench load}: closed-loop requests through the Java SDK, or through another
+ * system's client.
+ */
 @Command(
     name = "load",
     description =
@@ -208,7 +211,7 @@ public final class LoadCommand implements Callable<Integer> {
       throws InterruptedException {
     String name = operation.name().toLowerCase(Locale.ROOT) + (zipfian ? "-zipfian" : "");
     if (jit > 0) {
-      var unused = startClients(request, Collections.max(clients))
+      startClients(request, Collections.max(clients))
           .measureAndStop(system, name, Duration.ofSeconds(jit), Duration.ZERO, List.of());
     }
     for (int count : clients) {
@@ -287,7 +290,10 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns a key with a hash of its number, so that YCSB's split keys also divide these keys evenly. */
+  /**
+   * Returns a key with a hash of its number, so that YCSB's split keys also divide these keys
+   * evenly.
+   */
   public static Bytes key(int number) {
     return Bytes.utf8(keyText(number));
   }

@@ -21,8 +21,9 @@ final class RatioCheck {
   private final Map<String, Double> expected = new HashMap<>();
 
   /**
-   * @param expected lines {@code operation clients system ratio}, such as {@code get 64 rheakv 2.5}; empty lines and those that begin
-   *     with # are skipped. A ratio that is not named is expected to be 1
+   * @param expected lines {@code operation clients system ratio}, such as {@code get 64 rheakv
+   *     2.5}; empty lines and those that begin with # are skipped. A ratio that is not named is
+   *     expected to be 1
    */
   RatioCheck(List<String> expected) {
     for (String line : expected) {

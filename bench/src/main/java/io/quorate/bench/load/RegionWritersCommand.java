@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench writers}: a load in which a slow store holds up only the clients of its own regions. */
+/**
+ * {@code quorate bench writers}: a load in which a slow store holds up only the clients of its own
+ * regions.
+ */
 @Command(
     name = "writers",
     description =

@@ -12,8 +12,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Records a long load per second and per minute, as lines of JSON. Owned by one command, which may read the results after
- * {@link #finish}.
+ * Records a long load per second and per minute, as lines of JSON. Owned by one command, which may
+ * read the results after {@link #finish}.
  */
 final class Series implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -83,7 +83,10 @@ final class Series implements AutoCloseable {
     out.flush();
   }
 
-  /** Returns the summary: median and maximum of the p99 of full minutes, errors, and seconds without a response. */
+  /**
+   * Returns the summary: median and maximum of the p99 of full minutes, errors, and seconds without
+   * a response.
+   */
   String summary() {
     List<Long> sorted = minuteP99Micros.stream().sorted().toList();
     long median = sorted.isEmpty() ? 0 : sorted.get(sorted.size() / 2);

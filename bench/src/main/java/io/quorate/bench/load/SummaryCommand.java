@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code quorate bench summary}: prints medians over the rounds of a comparison, and the ratio of each system to ours.
+ * {@code quorate bench summary}: prints medians over the rounds of a comparison, and the ratio of
+ * each system to ours.
  */
 @Command(
     name = "summary",

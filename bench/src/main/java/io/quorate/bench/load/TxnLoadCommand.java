@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 import site.ycsb.generator.ZipfianGenerator;
 
 /**
- * {@code quorate bench txn}: compares transactions in one region and over two regions, with and without contention,
- * with single puts.
+ * {@code quorate bench txn}: compares transactions in one region and over two regions, with and
+ * without contention, with single puts.
  */
 @Command(
     name = "txn",

@@ -7,7 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the attempts of transactions, and how evenly the committed ones are distributed over the clients. Thread-safe.
+ * Counts the attempts of transactions, and how evenly the committed ones are distributed over the
+ * clients. Thread-safe.
  */
 final class TxnTally {
   private final LongAdder done = new LongAdder();

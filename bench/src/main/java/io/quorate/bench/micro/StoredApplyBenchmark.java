@@ -37,8 +37,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.rocksdb.WriteBatch;
 
 /**
- * Measures how a replica applies a committed entry to a real database: the time per put in an entry of 100 puts,
- * without sync.
+ * Measures how a replica applies a committed entry to a real database: the time per put in an entry
+ * of 100 puts, without sync.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -1,6 +1,7 @@
 package io.quorate.bench.multiraft;
 
 import io.quorate.bench.generator.ProcessCost;
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.ReplicatedLog;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -124,7 +125,7 @@ public record GroupCost(
       writers.countDown();
       return;
     }
-    var unused = log.propose(payload, log.leadership().term()).handle((index, failure) -> {
+    Futures.ignore(log.propose(payload, log.leadership().term()).handle((index, failure) -> {
       if (failure == null) {
         done.incrementAndGet();
         keepWriting(log, payload, done, until, writers);
@@ -133,7 +134,7 @@ public record GroupCost(
         writers.countDown();
       }
       return index;
-    });
+    }));
   }
 
   private static double secondsSince(long start) {

@@ -8,8 +8,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code quorate bench groups}: measures the cost of N Raft groups in one JVM with three hosts, and prints one line per
- * run.
+ * {@code quorate bench groups}: measures the cost of N Raft groups in one JVM with three hosts, and
+ * prints one line per run.
  */
 @Command(
     name = "groups",

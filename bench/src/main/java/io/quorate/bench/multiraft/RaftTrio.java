@@ -35,8 +35,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Three Raft hosts in this JVM with N groups of three replicas, over loopback connections and real disks. Owned by the
- * benchmark's thread.
+ * Three Raft hosts in this JVM with N groups of three replicas, over loopback connections and real
+ * disks. Owned by the benchmark's thread.
  */
 final class RaftTrio implements AutoCloseable {
   private static final int STORES = 3;

@@ -34,7 +34,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate bench namespaces …}: the clients of {@code bench/namespaces}. Blocks the main thread. */
+/**
+ * {@code quorate bench namespaces …}: the clients of {@code bench/namespaces}. Blocks the main
+ * thread.
+ */
 @Command(
     name = "namespaces",
     description = "Measures namespaces on a cluster for this purpose, on this machine.",
@@ -128,7 +131,10 @@ public final class NamespacesCommand implements Callable<Integer> {
     }
   }
 
-  /** Kills the first process of --pids, and measures the time until every namespace has accepted a put. */
+  /**
+   * Kills the first process of --pids, and measures the time until every namespace has accepted a
+   * put.
+   */
   private void failover() {
     try (QuorateClient operator = target.open()) {
       List<QuorateClient> clients =
@@ -227,7 +233,10 @@ public final class NamespacesCommand implements Callable<Integer> {
     }
   }
 
-  /** Floods the first namespace in several ways beside a light client of the second. The first needs a user web with the password secret. */
+  /**
+   * Floods the first namespace in several ways beside a light client of the second. The first needs
+   * a user web with the password secret.
+   */
   private int neighbour() throws InterruptedException {
     ByteString large = ByteString.copyFrom(new byte[1_000_000]);
     AuthenticateRequest login = AuthenticateRequest.newBuilder()
@@ -258,7 +267,7 @@ public final class NamespacesCommand implements Callable<Integer> {
       flood("puts with --rate " + LIMITED_RATE, 64, number -> noisy.put("k", SMALL), light);
       light.stop();
       // Throws if the lease has ended.
-      var unused = operator.namespace(name(1)).blocking().leases().keepAliveOnce(session.id());
+      operator.namespace(name(1)).blocking().leases().keepAliveOnce(session.id());
       long failed = light.errors() - quietErrors;
       if (failed > 0) {
         System.err.println(

@@ -5,8 +5,8 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.embedded.network.FaultyNetwork;
-import io.quorate.embedded.network.Link;
+import io.quorate.soak.network.FaultyNetwork;
+import io.quorate.soak.network.Link;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,13 +21,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three processes of etcd or Quorate, numbered from 0, whose links pass a simulated network. Clients reach each directly. Blocks. */
+/**
+ * Three processes of etcd or Quorate, numbered from 0, whose links pass a simulated network.
+ * Clients reach each directly. Blocks.
+ */
 final class DistantServers implements AutoCloseable {
   static final int COUNT = 3;
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /** The source of all connections between members of etcd, which use no proxy on the loopback interface. */
+  /**
+   * The source of all connections between members of etcd, which use no proxy on the loopback
+   * interface.
+   */
   private static final String PEERS = "peers";
 
   private final FaultyNetwork network = new FaultyNetwork();

@@ -9,7 +9,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Writes to every region and keeps a short lease alive at each server, and counts what goes wrong. Used once. Blocks. */
+/**
+ * Writes to every region and keeps a short lease alive at each server, and counts what goes wrong.
+ * Used once. Blocks.
+ */
 final class Endurance {
   private static final long LEASE_SECONDS = 5;
   private static final Duration KEEP_ALIVE_PAUSE = Duration.ofSeconds(1);

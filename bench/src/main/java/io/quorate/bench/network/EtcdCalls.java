@@ -30,7 +30,10 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The requests of the benchmark, by etcd's API. Blocks. A failure is a {@code StatusRuntimeException}. */
+/**
+ * The requests of the benchmark, by etcd's API. Blocks. A failure is a
+ * {@code StatusRuntimeException}.
+ */
 record EtcdCalls(Channel channel) {
   private static final long TIMEOUT_SECONDS = 10;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
@@ -82,7 +85,10 @@ record EtcdCalls(Channel channel) {
         .build());
   }
 
-  /** Writes keys that all have this mod revision, as Kubernetes updates one. Returns their new revision. */
+  /**
+   * Writes keys that all have this mod revision, as Kubernetes updates one. Returns their new
+   * revision.
+   */
   long update(long revision, String... keys) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (String key : keys) {
@@ -108,7 +114,10 @@ record EtcdCalls(Channel channel) {
         .getID();
   }
 
-  /** Returns whether the lease exists. On the wire, a stream with one request and one response equals a unary call. */
+  /**
+   * Returns whether the lease exists. On the wire, a stream with one request and one response
+   * equals a unary call.
+   */
   boolean keepAlive(long lease) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     LeaseKeepAliveRequest request =
@@ -132,7 +141,10 @@ record EtcdCalls(Channel channel) {
     return () -> locks.unlock(UnlockRequest.newBuilder().setKey(key).build());
   }
 
-  /** Starts a watch, which ends with the current gRPC context. Its first response says that it was created. */
+  /**
+   * Starts a watch, which ends with the current gRPC context. Its first response says that it was
+   * created.
+   */
   Iterator<WatchResponse> watch(String prefix) {
     WatchRequest create = WatchRequest.newBuilder()
         .setCreateRequest(WatchCreateRequest.newBuilder()

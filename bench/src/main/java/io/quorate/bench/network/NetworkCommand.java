@@ -2,8 +2,8 @@ package io.quorate.bench.network;
 
 import io.quorate.bench.network.RoundTrips.Operation;
 import io.quorate.client.QuorateClient;
-import io.quorate.embedded.network.Link;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.soak.network.Link;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -123,8 +123,7 @@ public final class NetworkCommand implements Callable<Integer> {
           launcher,
           List.of("--memory=512MiB", "--enable-merge=false", "--split-keys=" + splitKeys));
       for (int server = 0; server < DistantServers.COUNT; server++) {
-        var unused =
-            new RoundTrips(servers.at(server), Duration.ofMillis(1), WARM_UP_SAMPLES).measure();
+        new RoundTrips(servers.at(server), Duration.ofMillis(1), WARM_UP_SAMPLES).measure();
       }
       servers.setLinks(link());
       try (QuorateClient client = QuorateClient.connect(servers.address(0))) {

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Measures each operation at one server, one request at a time. Processing only adds to a sample, so the result is the least one, in
- * whole round trips. Blocks.
+ * Measures each operation at one server, one request at a time. Processing only adds to a sample,
+ * so the result is the least one, in whole round trips. Blocks.
  */
 record RoundTrips(EtcdCalls server, Duration roundTrip, int samples) {
   /** The keys of three regions. */
@@ -79,7 +79,7 @@ record RoundTrips(EtcdCalls server, Duration roundTrip, int samples) {
 
   private long untilEvent() {
     Iterator<WatchResponse> responses = server.watch("/k/");
-    var unusedCreated = responses.next();
+    responses.next();
     return least(() -> {
       server.put(KEY);
       while (responses.next().getEventsCount() == 0) {

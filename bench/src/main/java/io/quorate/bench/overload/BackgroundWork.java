@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Measures the light client during an import, a deletion and an expiry of many keys in its region. Blocks. */
+/**
+ * Measures the light client during an import, a deletion and an expiry of many keys in its region.
+ * Blocks.
+ */
 record BackgroundWork(QuorateClient client, LightSamples light, double quietMillis) {
   private static final int IMPORTED_KEYS = 200_000;
   private static final int EXPIRING_KEYS = 50_000;
@@ -43,7 +46,10 @@ record BackgroundWork(QuorateClient client, LightSamples light, double quietMill
     }
   }
 
-  /** The deletion returns before its tombstones are written. The event of its last key marks the end. */
+  /**
+   * The deletion returns before its tombstones are written. The event of its last key marks the
+   * end.
+   */
   private void deleteKeys() throws InterruptedException {
     CompletableFuture<WatchUpdate> written = new CompletableFuture<>();
     try (Watch last = client.watch(importedKey(IMPORTED_KEYS - 1), written::complete)) {

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Measures requests over two regions, one at a time, while eight writers put keys of their range. Used once. Blocks. */
+/**
+ * Measures requests over two regions, one at a time, while eight writers put keys of their range.
+ * Used once. Blocks.
+ */
 final class BesideWriters {
   private static final int WRITERS = 8;
   private static final KeyRange BOTH_REGIONS = KeyRange.of(Bytes.utf8("l/"), Bytes.utf8("n0"));
@@ -51,7 +54,7 @@ final class BesideWriters {
   }
 
   private void measure(String kind, Supplier<CompletableFuture<?>> request) {
-    var unusedWarmUp = repeat(request);
+    repeat(request);
     List<LightSamples.Sample> samples = repeat(request);
     Row.of(
             kind,

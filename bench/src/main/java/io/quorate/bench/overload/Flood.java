@@ -13,7 +13,10 @@ final class Flood {
   /** Limits the memory of the benchmark. Requests above it count as not offered. */
   private static final int MAX_OUTSTANDING = 100_000;
 
-  /** An open loop sends in bursts, since a wake-up for each request would take processor time from the servers. */
+  /**
+   * An open loop sends in bursts, since a wake-up for each request would take processor time from
+   * the servers.
+   */
   private static final long BURST_NANOS = 500_000;
 
   /**

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code quorate bench light-client}: a process of its own, so that the garbage collections of a flood do not delay it. */
+/**
+ * {@code quorate bench light-client}: a process of its own, so that the garbage collections of a
+ * flood do not delay it.
+ */
 @Command(
     name = "light-client",
     description =

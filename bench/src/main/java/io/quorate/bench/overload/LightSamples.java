@@ -10,8 +10,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the output of {@link LightClientCommand}. Both processes must run on one machine, where they share the
- * monotonic clock. Not thread-safe.
+ * Reads the output of {@link LightClientCommand}. Both processes must run on one machine, where
+ * they share the monotonic clock. Not thread-safe.
  */
 final class LightSamples {
   private static final long SILENCE_SECONDS = 60;
@@ -79,7 +79,10 @@ final class LightSamples {
     return Summary.of(await(from, to));
   }
 
-  /** Returns the seconds from the start of a period until its last request that failed or took longer than the limit. */
+  /**
+   * Returns the seconds from the start of a period until its last request that failed or took
+   * longer than the limit.
+   */
   double secondsUntilNormal(long from, long to, double limitMillis) throws InterruptedException {
     return await(from, to).stream()
         .filter(sample -> !sample.succeeded() || sample.latency() / 1e6 > limitMillis)

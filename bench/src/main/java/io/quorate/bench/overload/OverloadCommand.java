@@ -104,7 +104,7 @@ public final class OverloadCommand implements Callable<Integer> {
     try (QuorateClient client =
         QuorateClient.open(config.withTimeouts(run.dividedBy(4), run.dividedBy(4)))) {
       Flood flood = new Flood(client, kind);
-      var unusedWarmUp = flood.closedLoop(run.dividedBy(2));
+      flood.closedLoop(run.dividedBy(2));
       long warm = System.nanoTime();
       Flood.Rates capacity = flood.closedLoop(run);
       LightSamples.Summary light = probe.between(warm, System.nanoTime());

@@ -71,7 +71,7 @@ enum RequestKind {
     // Only an update shows that a store has created the watch.
     CompletableFuture<WatchUpdate> created = new CompletableFuture<>();
     Watch watch = client.watch(Bytes.utf8("a/watch/" + number), created::complete);
-    var unused = watch.started().thenAccept(first -> watch.requestProgress());
+    Futures.ignore(watch.started().thenAccept(first -> watch.requestProgress()));
     return created
         .completeOnTimeout(null, client.config().requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
         .thenAccept(update -> {

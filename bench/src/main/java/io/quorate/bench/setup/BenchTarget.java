@@ -1,5 +1,6 @@
 package io.quorate.bench.setup;
 
+import io.quorate.cli.option.ClientTlsOptions;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,9 @@ public final class BenchTarget {
     return QuorateClient.open(config(), namespace);
   }
 
-  /** Opens a new client without idempotency keys. It does not retry writes with an unknown outcome. */
+  /**
+   * Opens a new client without idempotency keys. It does not retry writes with an unknown outcome.
+   */
   public QuorateClient openWithoutNames() {
     return QuorateClient.open(config().withRetriedWrites(false), namespace);
   }

@@ -5,7 +5,8 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /**
- * Options for the duration and the output of a measurement. Filled in by picocli and read by the command that owns it.
+ * Options for the duration and the output of a measurement. Filled in by picocli and read by the
+ * command that owns it.
  */
 public final class Measurement {
   @Option(

@@ -1,4 +1,7 @@
-/** Shared by several benchmarks: selection of the cluster, TLS options, measurement options, temporary directories. */
+/**
+ * Shared by several benchmarks: selection of the cluster, TLS options, measurement options,
+ * temporary directories.
+ */
 @NullMarked
 package io.quorate.bench.setup;
 

@@ -26,8 +26,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code quorate bench catch-up}: compares a watch that starts in the past with a read of the whole range. The main
- * thread waits.
+ * {@code quorate bench catch-up}: compares a watch that starts in the past with a read of the whole
+ * range. The main thread waits.
  */
 @Command(
     name = "catch-up",
@@ -154,7 +154,10 @@ public final class CatchUpCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the bytes that the servers have read from the system, including the page cache and the network. */
+  /**
+   * Returns the bytes that the servers have read from the system, including the page cache and the
+   * network.
+   */
   private long readBytes() {
     long read = 0;
     for (long pid : pids) {

@@ -25,7 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench ttl}: measures when keys with a time to live are deleted, and what that costs other clients. */
+/**
+ * {@code quorate bench ttl}: measures when keys with a time to live are deleted, and what that
+ * costs other clients.
+ */
 @Command(
     name = "ttl",
     description = {
@@ -94,7 +97,10 @@ public final class ExpiryCommand implements Callable<Integer> {
     }
   }
 
-  /** Notes for each key the earliest time at which it may end: its time to live after the put was sent. */
+  /**
+   * Notes for each key the earliest time at which it may end: its time to live after the put was
+   * sent.
+   */
   private void putAll(QuorateClient client, long first, long[] due) throws InterruptedException {
     LoadGenerator load = new LoadGenerator(PUTS_AT_ONCE).sendAll(keys, number -> {
       int i = (int) number;

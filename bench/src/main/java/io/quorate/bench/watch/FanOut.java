@@ -23,8 +23,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * One run with many watchers of a prefix. The writer sends the next put when all watchers have received an earlier one.
- * Used once. Not thread-safe.
+ * One run with many watchers of a prefix. The writer sends the next put when all watchers have
+ * received an earlier one. Used once. Not thread-safe.
  */
 final class FanOut {
   /** Each value starts with the number of the put and the time when it was sent. */

@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench watch}: measures the delivery of one writer's puts to many watchers. The main thread waits. */
+/**
+ * {@code quorate bench watch}: measures the delivery of one writer's puts to many watchers. The
+ * main thread waits.
+ */
 @Command(
     name = "watch",
     description = {

@@ -14,7 +14,8 @@ import org.HdrHistogram.Histogram;
  * @param errors number of failed puts
  * @param latency time from the start of a put to the event at each watcher, in nanoseconds
  * @param servers resources that the server processes used
- * @param serverBytesPerWatcher growth of the servers' resident memory per opened watch; accurate only for many watches
+ * @param serverBytesPerWatcher growth of the servers' resident memory per opened watch; accurate
+ *     only for many watches
  * @param clientBytesPerWatcher growth of this process's live heap per opened watch
  */
 record FanOutResult(

@@ -8,6 +8,7 @@ import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code quorate bench lease}: measures grants, keep-alives and the simultaneous expiry of many leases. The main thread
- * waits.
+ * {@code quorate bench lease}: measures grants, keep-alives and the simultaneous expiry of many
+ * leases. The main thread waits.
  */
 @Command(
     name = "lease",
@@ -113,7 +114,7 @@ public final class LeaseLoadCommand implements Callable<Integer> {
         leases,
         number -> client.leases().session(ttl).thenCompose(session -> {
           granted.add(session);
-          var unused = session.lost().thenAccept(why -> lost.incrementAndGet());
+          Futures.ignore(session.lost().thenAccept(why -> lost.incrementAndGet()));
           return withKey
               ? client
                   .put(

@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code quorate bench overwrite}: overwrites a few keys repeatedly, measures the disk usage of their history, and
- * checks that retained revisions do not change. The main thread sends the puts.
+ * {@code quorate bench overwrite}: overwrites a few keys repeatedly, measures the disk usage of
+ * their history, and checks that retained revisions do not change. The main thread sends the puts.
  */
 @Command(
     name = "overwrite",

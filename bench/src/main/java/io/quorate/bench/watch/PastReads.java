@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Reads old revisions repeatedly while their keys are overwritten. A retained revision must never change, and a
- * compacted revision must always be rejected. Owned by a benchmark. Uses its own thread. Any thread may read the
- * counters.
+ * Reads old revisions repeatedly while their keys are overwritten. A retained revision must never
+ * change, and a compacted revision must always be rejected. Owned by a benchmark. Uses its own
+ * thread. Any thread may read the counters.
  */
 final class PastReads implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -91,8 +91,8 @@ final class PastReads implements AutoCloseable {
   }
 
   /**
-   * Returns the number of puts acknowledged before the compacted revision. It is taken from the newest recorded
-   * revision at or below it.
+   * Returns the number of puts acknowledged before the compacted revision. It is taken from the
+   * newest recorded revision at or below it.
    */
   long writtenAtCompacted() {
     return writtenAtCompacted;
@@ -140,7 +140,9 @@ final class PastReads implements AutoCloseable {
     read(now, range).ifPresent(found -> retained.add(new Moment(now, range, found, before)));
   }
 
-  /** Selects the oldest revision in half of the cases, because it is the next one to be compacted. */
+  /**
+   * Selects the oldest revision in half of the cases, because it is the next one to be compacted.
+   */
   private Moment any(List<Moment> moments) {
     return moments.get(random.nextBoolean() ? 0 : random.nextInt(moments.size()));
   }

@@ -12,8 +12,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /**
- * Measures the disk usage of running stores. Logs have a limited size, so they are counted separately from data and
- * history. Not thread-safe.
+ * Measures the disk usage of running stores. Logs have a limited size, so they are counted
+ * separately from data and history. Not thread-safe.
  */
 final class StoreFiles {
   private static final String TABLE = ".sst";
@@ -38,7 +38,9 @@ final class StoreFiles {
   private static final Use NOTHING = new Use(0, 0);
 
   private final List<Path> directories;
-  /** Whether a table belongs to the Raft log. This never changes, so each table is opened only once. */
+  /**
+   * Whether a table belongs to the Raft log. This never changes, so each table is opened only once.
+   */
   private final Map<File, Boolean> ofRaftLog = new HashMap<>();
 
   StoreFiles(List<Path> directories) {

@@ -1,5 +1,6 @@
 /**
- * Benchmarks of watches, leases and history: fan-out to many watchers, many leases with keep-alives, and overwrites.
+ * Benchmarks of watches, leases and history: fan-out to many watchers, many leases with
+ * keep-alives, and overwrites.
  */
 @NullMarked
 package io.quorate.bench.watch;

@@ -13,8 +13,9 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs YCSB's operations without a thread for each, and records them by kind. The latency of an operation counts from its
- * planned start, so a stall shows in all operations that it has delayed. Used once.
+ * Runs YCSB's operations without a thread for each, and records them by kind. The latency of an
+ * operation counts from its planned start, so a stall shows in all operations that it has delayed.
+ * Used once.
  */
 final class AsyncRun {
   private static final Duration SAMPLE_PAUSE = Duration.ofSeconds(1);
@@ -32,7 +33,8 @@ final class AsyncRun {
   private long sampled;
 
   /**
-   * @param rate operations per second; 0 starts each as soon as fewer than the maximum are in progress
+   * @param rate operations per second; 0 starts each as soon as fewer than the maximum are in
+   *     progress
    * @param maxInFlight maximum number of operations in progress
    */
   AsyncRun(long rate, int maxInFlight, Timeline timeline) {

@@ -32,8 +32,9 @@ public interface AsyncStore extends AutoCloseable {
   void close();
 
   /**
-   * Connects by the binding of another system. The binding needs a public method {@code connect()}, whose result type has the methods
-   * of this interface. Its libraries conflict with those of Quorate, so it has its own class loader until the process ends.
+   * Connects by the binding of another system. The binding needs a public method {@code connect()},
+   * whose result type has the methods of this interface. Its libraries conflict with those of
+   * Quorate, so it has its own class loader until the process ends.
    */
   static AsyncStore of(YcsbBinding binding) throws IOException, ReflectiveOperationException {
     ClassLoader loader =

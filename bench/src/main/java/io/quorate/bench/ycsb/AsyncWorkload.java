@@ -13,7 +13,10 @@ import site.ycsb.generator.NumberGenerator;
 import site.ycsb.generator.ScrambledZipfianGenerator;
 import site.ycsb.generator.SkewedLatestGenerator;
 
-/** The operations of a YCSB workload through an asynchronous client, with the keys and records of YCSB's own. Not thread-safe. */
+/**
+ * The operations of a YCSB workload through an asynchronous client, with the keys and records of
+ * YCSB's own. Not thread-safe.
+ */
 final class AsyncWorkload {
   private static final List<String> KINDS =
       List.of("read", "update", "insert", "scan", "readmodifywrite");

@@ -10,7 +10,10 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 
-/** The files in which YCSB's client logs a histogram for each kind of operation and each second. Not thread-safe. */
+/**
+ * The files in which YCSB's client logs a histogram for each kind of operation and each second. Not
+ * thread-safe.
+ */
 final class IntervalLogs {
   private static final String SUFFIX = ".hdr";
 

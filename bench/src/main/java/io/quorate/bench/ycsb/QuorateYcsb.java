@@ -1,6 +1,6 @@
 package io.quorate.bench.ycsb;
 
-import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.cli.option.ClientTlsOptions;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Compare;
@@ -26,8 +26,8 @@ import site.ycsb.DBException;
 import site.ycsb.Status;
 
 /**
- * YCSB binding of the Java SDK. A record is one key. YCSB creates one instance per thread and calls it only from that
- * thread. All instances share one client, like the threads of an application.
+ * YCSB binding of the Java SDK. A record is one key. YCSB creates one instance per thread and calls
+ * it only from that thread. All instances share one client, like the threads of an application.
  */
 public final class QuorateYcsb extends DB {
   /** YCSB property: PD addresses. */
@@ -116,7 +116,10 @@ public final class QuorateYcsb extends DB {
     });
   }
 
-  /** Writes the record only if it has not changed since its read, so that concurrent updates of other fields remain. */
+  /**
+   * Writes the record only if it has not changed since its read, so that concurrent updates of
+   * other fields remain.
+   */
   private Status updateFields(Bytes key, Map<String, byte[]> fields) {
     BlockingClient kv = client().blocking();
     Optional<KeyValue> current = kv.get(key);

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;
 
-/** Encodes a YCSB record as one value. Each field is stored as length of the name, name, length of the value, value. */
+/**
+ * Encodes a YCSB record as one value. Each field is stored as length of the name, name, length of
+ * the value, value.
+ */
 final class RecordCodec {
   private RecordCodec() {}
 
@@ -62,7 +65,10 @@ final class RecordCodec {
     return fields;
   }
 
-  /** Copies the requested fields into the map from YCSB. Copies all fields if {@code wanted} is null. */
+  /**
+   * Copies the requested fields into the map from YCSB. Copies all fields if {@code wanted} is
+   * null.
+   */
   static void copy(byte[] value, @Nullable Set<String> wanted, Map<String, ByteIterator> into) {
     decode(value).forEach((name, field) -> {
       if (wanted == null || wanted.contains(name)) {

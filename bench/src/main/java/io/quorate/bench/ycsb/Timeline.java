@@ -6,14 +6,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/** The rate and latency of a run over time, and their totals after the warm-up. Times count from its start. Thread-safe. */
+/**
+ * The rate and latency of a run over time, and their totals after the warm-up. Times count from its
+ * start. Thread-safe.
+ */
 final class Timeline {
   static final String READ_MODIFY_WRITE = "READ-MODIFY-WRITE";
 
   /** The rate in a shorter interval would be mostly chance. */
   private static final double MIN_POINT_SECONDS = 0.5;
 
-  /** One kind of operation in the interval that ends at {@code second}. The latencies are NaN if no operation has ended in it. */
+  /**
+   * One kind of operation in the interval that ends at {@code second}. The latencies are NaN if no
+   * operation has ended in it.
+   */
   record Point(double second, double rate, double medianMillis, double p99Millis) {}
 
   private final long warmupSeconds;
@@ -26,7 +32,10 @@ final class Timeline {
     this.warmupSeconds = warmupSeconds;
   }
 
-  /** Adds the latencies of the operations that ended in an interval. The intervals of a kind must arrive in order. */
+  /**
+   * Adds the latencies of the operations that ended in an interval. The intervals of a kind must
+   * arrive in order.
+   */
   synchronized void add(String kind, double start, double end, Histogram micros) {
     long count = micros.getTotalCount();
     if (end - start >= MIN_POINT_SECONDS) {

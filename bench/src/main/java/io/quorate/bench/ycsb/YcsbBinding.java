@@ -32,7 +32,10 @@ public record YcsbBinding(
         properties);
   }
 
-  /** Returns the entries of the class path. An entry that ends with * stands for the jars of its directory. */
+  /**
+   * Returns the entries of the class path. An entry that ends with * stands for the jars of its
+   * directory.
+   */
   URL[] classPathUrls() throws IOException {
     List<URL> urls = new ArrayList<>();
     for (String entry : classPath.split(File.pathSeparator, -1)) {

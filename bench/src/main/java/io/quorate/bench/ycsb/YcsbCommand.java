@@ -1,6 +1,6 @@
 package io.quorate.bench.ycsb;
 
-import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.cli.option.ClientTlsOptions;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
@@ -20,7 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench ycsb}: loads YCSB's records and runs one of its workloads with YCSB's own client. */
+/**
+ * {@code quorate bench ycsb}: loads YCSB's records and runs one of its workloads with YCSB's own
+ * client.
+ */
 @Command(
     name = "ycsb",
     description = {
@@ -224,7 +227,9 @@ public final class YcsbCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints the measurements of the run phase, and writes its page. Returns 1 if operations failed. */
+  /**
+   * Prints the measurements of the run phase, and writes its page. Returns 1 if operations failed.
+   */
   private int report(YcsbWorkload chosen, String measured, Timeline timeline) throws IOException {
     int code = print("-- run " + chosen, measured);
     if (html != null) {

@@ -13,8 +13,8 @@ import java.util.Properties;
 import java.util.function.Consumer;
 
 /**
- * Runs YCSB's own client in a separate process, because that client exits its process. The load also does not use the
- * processor time of the cluster's process this way.
+ * Runs YCSB's own client in a separate process, because that client exits its process. The load
+ * also does not use the processor time of the cluster's process this way.
  *
  * @param workload one of the workloads A to F
  * @param records number of records to load and to access
@@ -107,8 +107,9 @@ public record YcsbRun(
   }
 
   /**
-   * Returns the limit for YCSB, which runs no operation with 0. Workload E draws from all keys that so many operations
-   * could insert, until it finds one that exists. With a huge limit it would measure only this search.
+   * Returns the limit for YCSB, which runs no operation with 0. Workload E draws from all keys that
+   * so many operations could insert, until it finds one that exists. With a huge limit it would
+   * measure only this search.
    */
   private long operationCount() {
     if (operations > 0) {

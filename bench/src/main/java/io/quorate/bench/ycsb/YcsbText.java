@@ -28,7 +28,10 @@ final class YcsbText {
 
   private YcsbText() {}
 
-  /** Returns what to show for a line of YCSB's standard error. Unknown lines, such as errors, are kept. */
+  /**
+   * Returns what to show for a line of YCSB's standard error. Unknown lines, such as errors, are
+   * kept.
+   */
   static Optional<String> progress(String line) {
     Matcher status = STATUS.matcher(line);
     if (status.matches()) {

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
-/** YCSB's core workloads A to F, as defined in the folder {@code workloads} of the YCSB repository. */
+/**
+ * YCSB's core workloads A to F, as defined in the folder {@code workloads} of the YCSB repository.
+ */
 public enum YcsbWorkload {
   A(
       "half reads, half updates",
@@ -68,7 +70,10 @@ public enum YcsbWorkload {
         .collect(Collectors.joining(", "));
   }
 
-  /** Returns the YCSB properties of this workload. Proportions that the workload does not define are 0. */
+  /**
+   * Returns the YCSB properties of this workload. Proportions that the workload does not define are
+   * 0.
+   */
   public Properties properties() {
     Properties properties = new Properties();
     properties.setProperty("workload", "site.ycsb.workloads.CoreWorkload");

@@ -38,7 +38,7 @@ public final class CanStopCommand implements Callable<Integer> {
     ClusterHealth health = cluster.withPlacement(placement -> {
       // Only an operator sees all regions and the PD group, and only a confirmed leader responds to
       // this.
-      var unused = placement.group().list().join();
+      placement.group().list().join();
       return HealthQuery.request(placement);
     });
     if (health.cluster().getPlacementMembersCount() == 0) {

@@ -16,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts consistency checks of regions and waits until their replicas have reported the results. Blocks the command's
- * thread.
- * <p>A command is lost if the region is being split or merged, or changes its leader. So the check is started again for
- * regions with an incomplete result, at doubling intervals: a new check discards the work of a slow replica.
+ * Starts consistency checks of regions and waits until their replicas have reported the results.
+ * Blocks the command's thread.
+ *
+ * <p>A command is lost if the region is being split or merged, or changes its leader. So the check
+ * is started again for regions with an incomplete result, at doubling intervals: a new check
+ * discards the work of a slow replica.
  *
  * @param placement polled for the results
  * @param before last check of each region before the new one was started, by region id
@@ -126,8 +128,8 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
   }
 
   /**
-   * Returns which of two reports of a region decides. A replica that counts as down, for example right after its restart, may still
-   * report while other regions are checked.
+   * Returns which of two reports of a region decides. A replica that counts as down, for example
+   * right after its restart, may still report while other regions are checked.
    */
   static Located decisive(Located earlier, Located later) {
     boolean isFinal = isComplete(earlier)

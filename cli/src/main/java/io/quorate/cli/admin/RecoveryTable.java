@@ -16,9 +16,7 @@ import java.util.stream.Collectors;
 final class RecoveryTable {
   private final ClientOptions cluster;
 
-  /**
-   * @param cluster determines how keys are printed
-   */
+  /** @param cluster determines how keys are printed */
   RecoveryTable(ClientOptions cluster) {
     this.cluster = cluster;
   }

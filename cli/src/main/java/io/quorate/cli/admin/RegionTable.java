@@ -15,9 +15,7 @@ import java.util.stream.Collectors;
 final class RegionTable {
   private final ClientOptions cluster;
 
-  /**
-   * @param cluster determines how keys are printed
-   */
+  /** @param cluster determines how keys are printed */
   RegionTable(ClientOptions cluster) {
     this.cluster = cluster;
   }

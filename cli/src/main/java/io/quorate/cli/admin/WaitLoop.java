@@ -24,7 +24,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Waits until an operation of the placement driver is complete, and prints its progress. Blocks the command's thread.
+ * Waits until an operation of the placement driver is complete, and prints its progress. Blocks the
+ * command's thread.
  *
  * @param placement polled for the state
  * @param progress receives one line per change
@@ -69,8 +70,8 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
   }
 
   /**
-   * Returns whether it is the same operator. Numbers are unique only within one leader's term, so region and steps are
-   * compared, too.
+   * Returns whether it is the same operator. Numbers are unique only within one leader's term, so
+   * region and steps are compared, too.
    */
   private static Predicate<OperatorStatus> is(OperatorStatus operator) {
     return other -> other.getNumber() == operator.getNumber()

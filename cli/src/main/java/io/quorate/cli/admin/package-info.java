@@ -1,4 +1,7 @@
-/** Commands that inspect and change regions, stores, schedulers and history, and that recover a cluster. */
+/**
+ * Commands that inspect and change regions, stores, schedulers and history, and that recover a
+ * cluster.
+ */
 @NullMarked
 package io.quorate.cli.admin;
 

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Sends requests about users and roles to PD and prints the results, for {@code user} and {@code role}. Blocks the
- * command's thread.
+ * Sends requests about users and roles to PD and prints the results, for {@code user} and
+ * {@code role}. Blocks the command's thread.
  */
 final class Administration {
   private Administration() {}

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prints changes to standard output, and stores the checkpoint in a file, if one was given, when the output has taken them. After a crash between the
- * two, the last batch is printed again.
+ * Prints changes to standard output, and stores the checkpoint in a file, if one was given, when
+ * the output has taken them. After a crash between the two, the last batch is printed again.
  */
 final class ChangePrinter implements ChangeSink {
   private static final long POLL_MILLIS = 2;
@@ -80,7 +80,10 @@ final class ChangePrinter implements ChangeSink {
         ChangeJson.checkpoint(checkpoint), out -> out.println("CHECKPOINT\t" + checkpoint));
   }
 
-  /** What a pipe still contains is lost if its reader ends. Only a write notices that, so the checkpoint is repeated. */
+  /**
+   * What a pipe still contains is lost if its reader ends. Only a write notices that, so the
+   * checkpoint is repeated.
+   */
   private void awaitOutput(Checkpoint checkpoint) throws IOException, InterruptedException {
     long printedNanos = System.nanoTime();
     while (output.writer() instanceof StandardOutput out && !out.settle()) {

@@ -176,7 +176,7 @@ public final class ChangesCommand implements Callable<Integer> {
       throws InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     // The id of the cluster is known from the first response on.
-    var unused = client.placement().oracle().current().join();
+    client.placement().oracle().current().join();
     FeedPlan source = FeedPlan.of(client.placement().keyspaceId().join(), feed.range());
     Optional<CheckpointFile> stored = Optional.ofNullable(file).map(CheckpointFile::new);
     ChangeFeedOptions named = feed.withName(stored

@@ -14,8 +14,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The file of {@code --checkpoint-file}. It contains only the checkpoint, as {@code --from} accepts it. Two files beside
- * it say which cluster and keys it belongs to, and identify its GC barrier. Blocks on disk I/O.
+ * The file of {@code --checkpoint-file}. It contains only the checkpoint, as {@code --from} accepts
+ * it. Two files beside it say which cluster and keys it belongs to, and identify its GC barrier.
+ * Blocks on disk I/O.
  */
 record CheckpointFile(Path path) {
   private Path sibling(String suffix) {

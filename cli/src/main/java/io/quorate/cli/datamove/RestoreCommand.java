@@ -193,7 +193,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** Raises the revisions as the operator, for whom the limit of a tenant's files does not hold. */
   private BackupSource trusted(BackupSource source, QuorateClient operator) {
-    var unused = operator
+    operator
         .placement()
         .history()
         .raiseRevision(source.manifest().revision() + 1 + bumpRevision)
@@ -261,7 +261,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     if (trustRevision) {
-      var unused = cluster.withOperator(client -> trusted(source, client));
+      cluster.withOperator(client -> trusted(source, client));
     }
     Function<QuorateClient, Restore.Result> restore =
         client -> prepare(source, client, parallel).run();

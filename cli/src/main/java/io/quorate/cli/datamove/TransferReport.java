@@ -4,14 +4,20 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.datamove.transfer.ProgressListener;
 import java.io.PrintWriter;
 
-/** Prints the progress of a transfer, and records for the exit code that it has written. Thread-safe. */
+/**
+ * Prints the progress of a transfer, and records for the exit code that it has written.
+ * Thread-safe.
+ */
 final class TransferReport implements ProgressListener {
 
   private final PrintWriter err;
   private final ClientOptions cluster;
   private final String afterFailure;
 
-  /** @param afterFailure what has been written and what to do, if the transfer fails after its first write */
+  /**
+   * @param afterFailure what has been written and what to do, if the transfer fails after its first
+   *     write
+   */
   TransferReport(PrintWriter err, ClientOptions cluster, String afterFailure) {
     this.err = err;
     this.cluster = cluster;

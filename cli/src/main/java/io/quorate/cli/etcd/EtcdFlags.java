@@ -12,8 +12,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The table of the settings of etcd 3.4 to 3.6. Each one is applied, harmless for a stated reason, or refused with what to use instead.
- * Flags, variables and files all pass it. Names have no leading dashes. Pure.
+ * The table of the settings of etcd 3.4 to 3.6. Each one is applied, harmless for a stated reason,
+ * or refused with what to use instead. Flags, variables and files all pass it. Names have no
+ * leading dashes. Pure.
  */
 final class EtcdFlags {
   /** As Go's strconv.ParseBool reads them. */
@@ -35,7 +36,10 @@ final class EtcdFlags {
     /** The server must not start. */
     record Refused(String advice) implements Effect {}
 
-    /** The setting is harmless beside this option, which has precedence in etcd, and refused without it. */
+    /**
+     * The setting is harmless beside this option, which has precedence in etcd, and refused without
+     * it.
+     */
     record ReplacedBy(String option, String advice) implements Effect {}
   }
 

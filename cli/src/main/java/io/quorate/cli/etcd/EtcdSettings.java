@@ -20,8 +20,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Turns a command line with etcd's settings into one of {@code quorate server run}. As in etcd, its YAML file replaces its flags and
- * variables. Otherwise flags come first, then the file of {@code --config}, then the variables. Not thread-safe; for a single use.
+ * Turns a command line with etcd's settings into one of {@code quorate server run}. As in etcd, its
+ * YAML file replaces its flags and variables. Otherwise flags come first, then the file of
+ * {@code --config}, then the variables. Not thread-safe; for a single use.
  */
 public final class EtcdSettings {
   private static final String CONFIG_FILE = "config-file";
@@ -39,14 +40,19 @@ public final class EtcdSettings {
   private final Map<String, String> options = new LinkedHashMap<>();
   private final Map<String, Effect.ReplacedBy> replaceable = new LinkedHashMap<>();
 
-  /** Takes the values in the file of {@code --config} by the longest name of their option, or by the name of etcd's flag. */
+  /**
+   * Takes the values in the file of {@code --config} by the longest name of their option, or by the
+   * name of etcd's flag.
+   */
   public EtcdSettings(CommandSpec command, Map<String, String> configured, Consumer<String> warn) {
     this.command = command;
     this.configured = configured;
     this.warn = warn;
   }
 
-  /** Returns the name of the flag that a variable stands for; empty if it would not configure etcd. */
+  /**
+   * Returns the name of the flag that a variable stands for; empty if it would not configure etcd.
+   */
   public static Optional<String> flagOf(String variable) {
     return Optional.of(variable)
         .filter(name -> name.startsWith("ETCD_") && !name.matches(NOT_SETTINGS))
@@ -63,7 +69,9 @@ public final class EtcdSettings {
     return EtcdFlags.restrictsAccess(name, value);
   }
 
-  /** Returns what to do instead of using a setting that no server applies; empty for any other name. */
+  /**
+   * Returns what to do instead of using a setting that no server applies; empty for any other name.
+   */
   public static Optional<String> advice(String name) {
     if (!isKnown(name) || EtcdFlags.needsValue(name)) {
       return Optional.empty();
@@ -141,7 +149,10 @@ public final class EtcdSettings {
     return flags;
   }
 
-  /** The server's own options in the file are its defaults already. They are added only if the table changes their values. */
+  /**
+   * The server's own options in the file are its defaults already. They are added only if the table
+   * changes their values.
+   */
   private void addConfigured() {
     new TreeMap<>(configured).forEach((name, value) -> {
       String flag = name.substring("--".length());

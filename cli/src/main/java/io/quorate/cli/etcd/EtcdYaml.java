@@ -33,7 +33,10 @@ final class EtcdYaml {
   private static final int DEPTH_MAX = 8;
   private static final String SKIP_ADDRESSES = "peer-skip-client-san-verification";
 
-  /** The flags of the keys of each section. etcd ignores the case of keys, and reads fields of its Go types by their names. */
+  /**
+   * The flags of the keys of each section. etcd ignores the case of keys, and reads fields of its
+   * Go types by their names.
+   */
   private static final Map<String, Map<String, String>> SECTIONS = Map.of(
       "client-transport-security", transportSecurity("client", ""),
       "peer-transport-security", transportSecurity("peer", "peer-"),
@@ -185,7 +188,10 @@ final class EtcdYaml {
     }
   }
 
-  /** Notes the keys with anchors, and refuses merges that etcd resolves in another way than YAML's specification. */
+  /**
+   * Notes the keys with anchors, and refuses merges that etcd resolves in another way than YAML's
+   * specification.
+   */
   private final class Mappings extends SafeConstructor {
     Mappings() {
       super(new LoaderOptions());

@@ -5,8 +5,8 @@ public final class ExitCode {
   public static final int OK = 0;
 
   /**
-   * The command was executed with a negative result: the key does not exist, nothing was deleted, or the conditions of
-   * the transaction did not hold.
+   * The command was executed with a negative result: the key does not exist, nothing was deleted,
+   * or the conditions of the transaction did not hold.
    */
   public static final int NO = 1;
 
@@ -28,10 +28,16 @@ public final class ExitCode {
   /** Standard output is closed or full. The command may have been executed. */
   public static final int OUTPUT_FAILED = 7;
 
-  /** The command failed after it had begun to write. Its message says what remains and how to continue. */
+  /**
+   * The command failed after it had begun to write. Its message says what remains and how to
+   * continue.
+   */
   public static final int PARTIAL = 8;
 
-  /** A local file could not be used, or an unexpected error occurred. The command may have been executed. */
+  /**
+   * A local file could not be used, or an unexpected error occurred. The command may have been
+   * executed.
+   */
   public static final int FAILED = 9;
 
   private ExitCode() {}

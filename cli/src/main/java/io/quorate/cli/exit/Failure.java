@@ -86,7 +86,10 @@ public record Failure(String message, int exitCode) {
         : of(thrown);
   }
 
-  /** Returns the failure of a command that starts processes or opens their files, where a local file prevents the start. */
+  /**
+   * Returns the failure of a command that starts processes or opens their files, where a local file
+   * prevents the start.
+   */
   public static Failure ofStart(Throwable thrown) {
     Failure failure = of(thrown);
     return Futures.cause(thrown) instanceof UncheckedIOException
@@ -95,7 +98,8 @@ public record Failure(String message, int exitCode) {
   }
 
   /**
-   * Returns this failure for a command that has begun to write, with no code that promises the opposite.
+   * Returns this failure for a command that has begun to write, with no code that promises the
+   * opposite.
    *
    * @param state what has been written, and what to do
    */

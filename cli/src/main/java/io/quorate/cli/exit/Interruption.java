@@ -5,8 +5,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Ends a session when the process is stopped, so that others need not wait until its lease expires. Runs on a shutdown
- * hook of the JVM.
+ * Ends a session when the process is stopped, so that others need not wait until its lease expires.
+ * Runs on a shutdown hook of the JVM.
  */
 public final class Interruption implements AutoCloseable {
   private final Thread hook;

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletionException;
 public final class PlacementChange {
   private PlacementChange() {}
 
-  /** Returns the response. A lost one ends the command with an unknown outcome, which a lost response to a read does not. */
+  /**
+   * Returns the response. A lost one ends the command with an unknown outcome, which a lost
+   * response to a read does not.
+   */
   public static <T> T await(CompletableFuture<T> request) {
     try {
       return request.join();

@@ -4,7 +4,10 @@ import io.quorate.model.Bytes;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Writes rows as in RFC 4180. A row is hexadecimal if other programs would change its text, or run it as a formula. Pure. */
+/**
+ * Writes rows as in RFC 4180. A row is hexadecimal if other programs would change its text, or run
+ * it as a formula. Pure.
+ */
 final class CsvExport {
   static final String HEADER = "key,value,encoding\n";
 

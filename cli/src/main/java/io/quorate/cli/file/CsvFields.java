@@ -8,8 +8,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Divides text into rows and fields as in RFC 4180. Unlike the parsers of libraries, it limits the size of a row and reports quotes
- * that may be data. Not thread-safe.
+ * Divides text into rows and fields as in RFC 4180. Unlike the parsers of libraries, it limits the
+ * size of a row and reports quotes that may be data. Not thread-safe.
  */
 final class CsvFields {
   /** The number of columns of a spreadsheet. */
@@ -29,7 +29,10 @@ final class CsvFields {
   private long line;
   private int rowChars;
 
-  /** @param options without a choice, quotes are removed from a field that needs them and refused elsewhere */
+  /**
+   * @param options without a choice, quotes are removed from a field that needs them and refused
+   *     elsewhere
+   */
   CsvFields(TextInput text, char separator, ReadOptions options) {
     this.text = text;
     this.separator = separator;

@@ -65,12 +65,18 @@ record CsvHeader(List<String> names, int key, int value, int encoding) {
     return ignored;
   }
 
-  /** Returns whether the row has all columns, or ends with its key and value. Any other length may be a separator without quotes. */
+  /**
+   * Returns whether the row has all columns, or ends with its key and value. Any other length may
+   * be a separator without quotes.
+   */
   boolean fits(List<String> row) {
     return row.size() == names.size() || row.size() == Math.max(key, value) + 1;
   }
 
-  /** Returns whether the row has a valid encoding, which a header has not. So an export may contain the key {@code key}. */
+  /**
+   * Returns whether the row has a valid encoding, which a header has not. So an export may contain
+   * the key {@code key}.
+   */
   boolean marksAsData(List<String> row) {
     return encoding >= 0
         && row.size() == names.size()

@@ -176,7 +176,9 @@ final class CsvRows {
     }
   }
 
-  /** Returns the header of the further rows. Only the user can say that a row changes the columns. */
+  /**
+   * Returns the header of the further rows. Only the user can say that a row changes the columns.
+   */
   private CsvHeader repeat(CsvHeader header, CsvHeader repeated, long line) {
     if (!repeated.equals(header) && options.isOpen(Part.REPEATED_HEADERS)) {
       throw new IllegalArgumentException(

@@ -6,8 +6,10 @@ import io.quorate.model.Bytes;
 import java.io.IOException;
 import java.util.Base64;
 
-/** Reads the output of {@code etcdctl get -w json}, which has keys and values in Base64 and omits empty fields. Used for
- * one object, whose fields may have any order. */
+/**
+ * Reads the output of {@code etcdctl get -w json}, which has keys and values in Base64 and omits
+ * empty fields. Used for one object, whose fields may have any order.
+ */
 final class EtcdJson {
   private static final String NOT_OF_ETCDCTL = "this is not the output of 'etcdctl get -w json': ";
 
@@ -25,7 +27,10 @@ final class EtcdJson {
     this.sink = sink;
   }
 
-  /** Returns whether the output has such a field, and reads it if it holds the keys. The parser is at the field's value. */
+  /**
+   * Returns whether the output has such a field, and reads it if it holds the keys. The parser is
+   * at the field's value.
+   */
   boolean offer(String field) throws IOException {
     if (field.equals("kvs") && parser.hasToken(JsonToken.START_ARRAY)) {
       hasKeys = true;

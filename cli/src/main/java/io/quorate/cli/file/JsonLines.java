@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects with {@code key} or {@code key_hex}, and {@code value} or {@code value_hex}: one per line, or in an array. Names
- * may differ in case, as in a table. Used once.
+ * Objects with {@code key} or {@code key_hex}, and {@code value} or {@code value_hex}: one per
+ * line, or in an array. Names may differ in case, as in a table. Used once.
  */
 final class JsonLines {
   /** Reads the largest value in hexadecimal. */

@@ -9,9 +9,11 @@ import java.util.Map;
  *
  * @param keyColumn name of the column or field with the keys
  * @param valueColumn name of the column or field with the values
- * @param choosesColumns whether the user has named one of them, and so accepts that other fields are left out
+ * @param choosesColumns whether the user has named one of them, and so accepts that other fields
+ *     are left out
  * @param hex whether all keys and values are hexadecimal
- * @param choices what the user has said about the parts of a table; for the other parts the file must show it
+ * @param choices what the user has said about the parts of a table; for the other parts the file
+ *     must show it
  */
 public record ReadOptions(
     String keyColumn,

@@ -14,8 +14,9 @@ import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The text of a file in UTF-8, or in UTF-16 with a byte order mark, which may be compressed with gzip. All text before an invalid
- * byte is returned first, so that the failure has the right line. Not thread-safe.
+ * The text of a file in UTF-8, or in UTF-16 with a byte order mark, which may be compressed with
+ * gzip. All text before an invalid byte is returned first, so that the failure has the right line.
+ * Not thread-safe.
  */
 final class TextInput extends Reader {
   static final String SPREADSHEET =
@@ -60,7 +61,10 @@ final class TextInput extends Reader {
     return new TextInput(in, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
   }
 
-  /** Reads all members. Before JDK 23, {@link GZIPInputStream} ends after a member if a pipe has no bytes available yet. */
+  /**
+   * Reads all members. Before JDK 23, {@link GZIPInputStream} ends after a member if a pipe has no
+   * bytes available yet.
+   */
   private static InputStream gunzip(InputStream in) throws IOException {
     return new GZIPInputStream(new BufferedInputStream(in) {
       @Override

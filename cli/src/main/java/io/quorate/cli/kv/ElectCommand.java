@@ -26,7 +26,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code quorate elect}. The main thread waits. Leaders are printed on the client's callback threads. */
+/**
+ * {@code quorate elect}. The main thread waits. Leaders are printed on the client's callback
+ * threads.
+ */
 @Command(
     name = "elect",
     description = {

@@ -11,6 +11,7 @@ import io.quorate.client.lease.Session;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.Loss;
+import io.quorate.concurrent.Futures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
@@ -23,7 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate lock}. The main thread waits. If the lock is lost, the command that runs under it is terminated. */
+/**
+ * {@code quorate lock}. The main thread waits. If the lock is lost, the command that runs under it
+ * is terminated.
+ */
 @Command(
     name = "lock",
     description = {
@@ -103,7 +107,7 @@ public final class LockCommand implements Callable<Integer> {
     try {
       Process process = builder.start();
       // A process that has lost the lock must not continue.
-      var unused = held.lost().thenAccept(why -> process.destroy());
+      Futures.ignore(held.lost().thenAccept(why -> process.destroy()));
       int status = process.waitFor();
       cluster.markWritten(
           "the command has run and exited with " + status + "; the lock ends with its lease");

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a line into words like a shell: separated by whitespace, with {@code "…"} (escapes {@code \" \\ \n \t \xNN})
- * and literal {@code '…'}. Pure.
+ * Splits a line into words like a shell: separated by whitespace, with {@code "…"} (escapes
+ * {@code \" \\ \n \t \xNN}) and literal {@code '…'}. Pure.
  */
 final class ShellTokenizer {
   private final String line;

@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Parses transactions from text: conditions such as {@code version(k) = 0}, and actions such as {@code put k v}. Pure.
+ * Parses transactions from text: conditions such as {@code version(k) = 0}, and actions such as
+ * {@code put k v}. Pure.
  */
 final class TxnText {
   private static final Pattern CONDITION = Pattern.compile(
@@ -39,8 +40,8 @@ final class TxnText {
   }
 
   /**
-   * Parses a text in etcdctl's format: lines of conditions, an empty line, actions, an empty line, and the actions
-   * otherwise.
+   * Parses a text in etcdctl's format: lines of conditions, an empty line, actions, an empty line,
+   * and the actions otherwise.
    */
   static Txn of(String text) {
     List<List<String>> paragraphs = new ArrayList<>();

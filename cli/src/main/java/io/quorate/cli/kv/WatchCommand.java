@@ -11,6 +11,7 @@ import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -24,7 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate watch}. Prints on the client's callback threads. The main thread waits for the end. */
+/**
+ * {@code quorate watch}. Prints on the client's callback threads. The main thread waits for the
+ * end.
+ */
 @Command(
     name = "watch",
     description = {
@@ -132,7 +136,7 @@ public final class WatchCommand implements Callable<Integer> {
         }
       }
       if (left.get() <= 0) {
-        var unused = watch.thenAccept(Watch::close);
+        Futures.ignore(watch.thenAccept(Watch::close));
       }
     }
   }

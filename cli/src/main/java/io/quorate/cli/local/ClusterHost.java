@@ -25,7 +25,8 @@ import java.util.stream.IntStream;
 /**
  * A local cluster of real processes in one directory. Blocks the command's thread.
  *
- * @param directory contains the layout, and the configuration, log, pid file and data of each process
+ * @param directory contains the layout, and the configuration, log, pid file and data of each
+ *     process
  */
 public record ClusterHost(Path directory) {
 
@@ -46,10 +47,10 @@ public record ClusterHost(Path directory) {
   }
 
   /**
-   * Writes the layout and the configuration of each process. Existing configurations are kept, since the user may have
-   * changed them.
+   * Writes the layout and the configuration of each process. Existing configurations are kept,
+   * since the user may have changed them.
    */
-  void write(ClusterLayout layout) {
+  public void write(ClusterLayout layout) {
     try {
       OwnerOnly.createDirectories(directory);
       Files.writeString(directory.resolve(ClusterLayout.FILE), layout.encode());
@@ -75,7 +76,7 @@ public record ClusterHost(Path directory) {
   }
 
   /** Keeps the last line of each option, so that a setting replaces a generated line. */
-  static String withoutOverridden(String config) {
+  public static String withoutOverridden(String config) {
     Map<String, String> lines = new LinkedHashMap<>();
     config
         .lines()
@@ -107,7 +108,7 @@ public record ClusterHost(Path directory) {
   }
 
   /** @param server number of its ports */
-  String serverConfig(ClusterLayout layout, String name, int server, String initialCluster) {
+  public String serverConfig(ClusterLayout layout, String name, int server, String initialCluster) {
     return "name=" + name + "\n"
         + "listen-client-urls=http://" + layout.storeAddress(server) + "\n"
         + "listen-peer-urls=http://" + layout.storePeerAddress(server) + "\n"
@@ -118,12 +119,12 @@ public record ClusterHost(Path directory) {
   }
 
   /** Starts the processes that are not running. */
-  List<ProcessHost> startMissing(ClusterLayout layout, JavaCommand java) {
+  public List<ProcessHost> startMissing(ClusterLayout layout, JavaCommand java) {
     return startMissing(layout, name -> java);
   }
 
   /** Same, with a command for the name of each process. */
-  List<ProcessHost> startMissing(ClusterLayout layout, Function<String, JavaCommand> java) {
+  public List<ProcessHost> startMissing(ClusterLayout layout, Function<String, JavaCommand> java) {
     long machine = ProcessMemory.machineBytes();
     List<ProcessHost> started = new ArrayList<>();
     for (String name : layout.names()) {
@@ -159,7 +160,7 @@ public record ClusterHost(Path directory) {
    *
    * @return number of processes that were running
    */
-  int stop(ClusterLayout layout, Duration timeout) {
+  public int stop(ClusterLayout layout, Duration timeout) {
     List<String> stores =
         IntStream.rangeClosed(1, layout.stores()).mapToObj(layout::storeName).toList();
     List<String> pds =

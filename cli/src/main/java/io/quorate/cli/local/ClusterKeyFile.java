@@ -23,8 +23,8 @@ final class ClusterKeyFile {
   }
 
   /**
-   * Creates the key at the default path if it does not exist. Only its owner can read the file. It is created
-   * atomically.
+   * Creates the key at the default path if it does not exist. Only its owner can read the file. It
+   * is created atomically.
    *
    * @return the file
    */

@@ -25,9 +25,10 @@ import java.util.stream.IntStream;
  * @param basePort client port of the first store
  * @param bootstrapStores number of stores that had to join before the first regions were created
  * @param shape initial regions and replicas
- * @param settings additional options of its processes, written to their configuration files at creation: {@code
- *     pd.NAME} for placement drivers, {@code store.NAME} for stores
- * @param servers whether each store runs in a server, the first ones together with the placement drivers
+ * @param settings additional options of its processes, written to their configuration files at
+ *     creation: {@code pd.NAME} for placement drivers, {@code store.NAME} for stores
+ * @param servers whether each store runs in a server, the first ones together with the placement
+ *     drivers
  */
 public record ClusterLayout(
     int stores,
@@ -115,15 +116,15 @@ public record ClusterLayout(
     return new PortPlan(basePort);
   }
 
-  String pdName(int member) {
+  public String pdName(int member) {
     return servers ? storeName(member) : "pd-" + member;
   }
 
-  String storeName(int store) {
+  public String storeName(int store) {
     return (servers ? "server-" : "store-") + store;
   }
 
-  List<String> names() {
+  public List<String> names() {
     List<String> names = new ArrayList<>();
     IntStream.rangeClosed(1, pds).forEach(member -> names.add(pdName(member)));
     IntStream.rangeClosed(1, stores).forEach(store -> names.add(storeName(store)));
@@ -131,7 +132,7 @@ public record ClusterLayout(
   }
 
   /** Returns the ports that a process binds. */
-  List<Integer> portsOf(String name) {
+  public List<Integer> portsOf(String name) {
     int number = Integer.parseInt(name.substring(name.indexOf('-') + 1));
     return name.startsWith("pd-")
         ? List.of(ports().pd(number), ports().pdMetrics(number))
@@ -139,15 +140,15 @@ public record ClusterLayout(
             ports().storeClients(number), ports().storePeers(number), ports().storeMetrics(number));
   }
 
-  String pdAddress(int member) {
+  public String pdAddress(int member) {
     return servers ? storeAddress(member) : HOST + ":" + ports().pd(member);
   }
 
-  String storeAddress(int store) {
+  public String storeAddress(int store) {
     return HOST + ":" + ports().storeClients(store);
   }
 
-  String storePeerAddress(int store) {
+  public String storePeerAddress(int store) {
     return HOST + ":" + ports().storePeers(store);
   }
 
@@ -155,7 +156,7 @@ public record ClusterLayout(
     return HOST + ":" + ports().pdMetrics(member);
   }
 
-  String storeMetrics(int store) {
+  public String storeMetrics(int store) {
     return HOST + ":" + ports().storeMetrics(store);
   }
 

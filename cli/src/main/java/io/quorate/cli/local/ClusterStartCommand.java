@@ -88,11 +88,11 @@ final class ClusterStartCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the settings for the cluster key. Validates the file now, although the processes read it themselves, so
-   * that an error is reported here.
+   * Returns the settings for the cluster key. Validates the file now, although the processes read
+   * it themselves, so that an error is reported here.
    */
   private Map<String, String> keySettings() {
-    var unused = fresh.key().key();
+    fresh.key().key();
     return fresh
         .key()
         .file()

@@ -7,13 +7,14 @@ import io.quorate.embedded.ReadinessLoop;
 import java.time.Duration;
 
 /**
- * Waits until a local cluster is ready, or until one of its processes has died. Blocks the command's thread.
+ * Waits until a local cluster is ready, or until one of its processes has died. Blocks the
+ * command's thread.
  *
  * @param cluster directory of the cluster
  * @param layout its processes
  */
-record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
-  void awaitServing(Duration timeout) {
+public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
+  public void awaitServing(Duration timeout) {
     new ReadinessLoop(
             layout.pdAddresses(),
             layout

@@ -22,7 +22,8 @@ record DevConsole(EmbeddedCluster cluster, Optional<ConsoleNode> console) implem
   /**
    * Starts the console of a cluster that runs.
    *
-   * @param port if another process uses it, any free one is taken: the cluster matters more than the page's address
+   * @param port if another process uses it, any free one is taken: the cluster matters more than
+   *     the page's address
    */
   static DevConsole start(EmbeddedCluster cluster, int port) {
     ClientConfig config =

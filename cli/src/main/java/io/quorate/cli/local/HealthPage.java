@@ -9,14 +9,17 @@ import java.net.URI;
 import java.time.Duration;
 
 /** Reads the page {@code /health} of a local process. Blocks the caller's thread. */
-final class HealthPage {
+public final class HealthPage {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private HealthPage() {}
 
-  /** Returns the failure that the process reports, or why it does not respond; empty if it is healthy. */
-  static String problem(String address, String query) {
+  /**
+   * Returns the failure that the process reports, or why it does not respond; empty if it is
+   * healthy.
+   */
+  public static String problem(String address, String query) {
     URI page = URI.create("http://" + address + "/health?" + query);
     try {
       HttpURLConnection request = (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);

@@ -8,34 +8,39 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Command line that starts another process of this program. It uses the launcher if there is one, since that sets the
- * JVM options.
+ * Command line that starts another process of this program. It uses the launcher if there is one,
+ * since that sets the JVM options.
  *
  * @param prefix command line up to the program's own arguments
  */
-record JavaCommand(List<String> prefix) {
+public record JavaCommand(List<String> prefix) {
   private static final String MAIN_CLASS = "io.quorate.cli.Quorate";
 
   /**
-   * Starts a new session, so that Ctrl-C and the end of the terminal do not stop processes that outlive the command.
+   * Starts a new session, so that Ctrl-C and the end of the terminal do not stop processes that
+   * outlive the command.
    */
   private static final Path SETSID = Path.of("/usr/bin/setsid");
 
-  /** System property with JVM options for processes that are started without the launcher, as in tests. */
+  /**
+   * System property with JVM options for processes that are started without the launcher, as in
+   * tests.
+   */
   private static final String OPTIONS = "quorate.process.options";
 
   /**
-   * System property that keeps the processes in the session of this one, for tests. Linux shares the processors equally
-   * among sessions, so detached servers starve their own clients and all other tests.
+   * System property that keeps the processes in the session of this one, for tests. Linux shares
+   * the processors equally among sessions, so detached servers starve their own clients and all
+   * other tests.
    */
   private static final String ATTACHED = "quorate.process.attached";
 
-  JavaCommand {
+  public JavaCommand {
     prefix = List.copyOf(prefix);
   }
 
   /** Returns the command line with which this process was started. */
-  static JavaCommand likeThisProcess() {
+  public static JavaCommand likeThisProcess() {
     List<String> prefix = new ArrayList<>();
     if (Files.isExecutable(SETSID) && !Boolean.getBoolean(ATTACHED)) {
       prefix.add(SETSID.toString());
@@ -61,14 +66,17 @@ record JavaCommand(List<String> prefix) {
     return new JavaCommand(prefix);
   }
 
-  /** Returns the command with further options of the JVM. The variable reaches it with and without the launcher. */
-  JavaCommand with(String options) {
+  /**
+   * Returns the command with further options of the JVM. The variable reaches it with and without
+   * the launcher.
+   */
+  public JavaCommand with(String options) {
     return new JavaCommand(
         Stream.concat(Stream.of("env", "JDK_JAVA_OPTIONS=" + options), prefix.stream())
             .toList());
   }
 
-  List<String> quorate(List<String> arguments) {
+  public List<String> quorate(List<String> arguments) {
     List<String> line = new ArrayList<>(prefix);
     line.addAll(arguments);
     return line;

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * One process of a local cluster. Its configuration, log and pid file are in the cluster's directory. It continues
- * after the command that started it. Blocks the command's thread.
+ * One process of a local cluster. Its configuration, log and pid file are in the cluster's
+ * directory. It continues after the command that started it. Blocks the command's thread.
  *
  * @param directory directory of the cluster
  * @param name name of the process and its files
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record ProcessHost(Path directory, String name) {
   private static final int LONGEST_COMMAND_LINE = 1 << 16;
 
-  Path configFile() {
+  public Path configFile() {
     return directory.resolve(name + ".properties");
   }
 
@@ -43,9 +43,10 @@ public record ProcessHost(Path directory, String name) {
   }
 
   /**
-   * Returns the running process from the pid file. Checks that it is this process, not another one that reuses the pid.
+   * Returns the running process from the pid file. Checks that it is this process, not another one
+   * that reuses the pid.
    */
-  Optional<ProcessHandle> running() {
+  public Optional<ProcessHandle> running() {
     return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isOurs);
   }
 
@@ -68,8 +69,8 @@ public record ProcessHost(Path directory, String name) {
   }
 
   /**
-   * Returns the arguments of a process. The JDK truncates long command lines, so they are read from /proc. One read is
-   * necessary: between two reads the process may be replaced.
+   * Returns the arguments of a process. The JDK truncates long command lines, so they are read from
+   * /proc. One read is necessary: between two reads the process may be replaced.
    */
   private static List<String> arguments(ProcessHandle process) {
     Path commandLine = Path.of("/proc", Long.toString(process.pid()), "cmdline");
@@ -93,7 +94,7 @@ public record ProcessHost(Path directory, String name) {
    *
    * @param memory memory in bytes, unless its configuration or the environment sets another value
    */
-  ProcessHandle start(List<String> commandLine, long memory) {
+  public ProcessHandle start(List<String> commandLine, long memory) {
     try {
       ProcessBuilder builder = new ProcessBuilder(commandLine);
       // A server would apply them, for example join the cluster that they name.
@@ -117,7 +118,7 @@ public record ProcessHost(Path directory, String name) {
    *
    * @return whether it was running
    */
-  boolean stop(Duration timeout) {
+  public boolean stop(Duration timeout) {
     Optional<ProcessHandle> process = running();
     process.ifPresent(ProcessHandle::destroy);
     process.ifPresent(handle -> awaitEnd(handle, timeout));
@@ -143,7 +144,7 @@ public record ProcessHost(Path directory, String name) {
   }
 
   /** Returns the last line of the log, which usually says why the process did not start. */
-  String lastLogLine() {
+  public String lastLogLine() {
     try (Stream<String> lines = Files.lines(logFile())) {
       return lines.filter(line -> !line.isBlank()).reduce("", (earlier, later) -> later);
     } catch (IOException | UncheckedIOException e) {

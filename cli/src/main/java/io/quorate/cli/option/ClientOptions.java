@@ -1,6 +1,5 @@
 package io.quorate.cli.option;
 
-import io.quorate.bench.setup.ClientTlsOptions;
 import io.quorate.cli.exit.CommandFailedException;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
@@ -115,7 +114,9 @@ public final class ClientOptions {
     });
   }
 
-  /** Runs a function with a client of the selected namespace, which is created if it does not exist. */
+  /**
+   * Runs a function with a client of the selected namespace, which is created if it does not exist.
+   */
   public <T> T withNewNamespace(Function<QuorateClient, T> work) {
     return withOperator(client -> namespace.isEmpty()
         ? work.apply(client)
@@ -169,8 +170,8 @@ public final class ClientOptions {
   }
 
   /**
-   * Records that the command has begun to write. A later failure of {@link #withClient} then has no exit code that means
-   * "nothing was written". Thread-safe.
+   * Records that the command has begun to write. A later failure of {@link #withClient} then has no
+   * exit code that means "nothing was written". Thread-safe.
    *
    * @param state ends the message of such a failure: what has been written, and what to do
    */
@@ -223,7 +224,10 @@ public final class ClientOptions {
     return KeyJson.of(kv, this::put);
   }
 
-  /** Adds bytes as text under {@code name} if they are UTF-8, otherwise in hexadecimal under {@code name_hex}. */
+  /**
+   * Adds bytes as text under {@code name} if they are UTF-8, otherwise in hexadecimal under
+   * {@code name_hex}.
+   */
   public void put(Map<String, Object> object, String name, Bytes bytes) {
     asTuple(bytes).ifPresent(text -> object.put(name + "_tuple", text));
     if (hex) {

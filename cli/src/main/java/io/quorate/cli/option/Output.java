@@ -36,7 +36,9 @@ public final class Output {
     requireWritten(out);
   }
 
-  /** Prints bytes unchanged. A writer other than the standard output receives them as UTF-8 text. */
+  /**
+   * Prints bytes unchanged. A writer other than the standard output receives them as UTF-8 text.
+   */
   public static void printBytes(PrintWriter out, Bytes bytes) {
     if (out instanceof StandardOutput standard) {
       standard.writeBytes(bytes.unsafeArray());

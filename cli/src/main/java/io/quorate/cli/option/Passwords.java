@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Reads a password from the command line, the environment or the terminal. Runs on the main thread. */
+/**
+ * Reads a password from the command line, the environment or the terminal. Runs on the main thread.
+ */
 public final class Passwords {
   private static final String VARIABLE = "QUORATE_PASSWORD";
   private static final int INPUT_BYTES_MAX = 64 << 10;
@@ -19,7 +21,9 @@ public final class Passwords {
     return colon < 0 ? user : user.substring(0, colon);
   }
 
-  /** Returns the password in {@code NAME[:PASSWORD]}, or from the environment, or prompts for it. */
+  /**
+   * Returns the password in {@code NAME[:PASSWORD]}, or from the environment, or prompts for it.
+   */
   public static String of(String user) {
     String given = System.getenv(VARIABLE);
     if (user.indexOf(':') >= 0) {
@@ -30,7 +34,10 @@ public final class Passwords {
     return typed("Password of " + user + ": ", "use --user NAME:PASSWORD, or set " + VARIABLE);
   }
 
-  /** Returns a new password. Unless it is given, prompts for it twice without echo, to detect typing errors. */
+  /**
+   * Returns a new password. Unless it is given, prompts for it twice without echo, to detect typing
+   * errors.
+   */
   public static String chosen(String user, boolean fromStandardInput) {
     if (fromStandardInput) {
       if (user.indexOf(':') >= 0) {

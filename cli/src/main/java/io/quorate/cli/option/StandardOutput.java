@@ -10,7 +10,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The standard output of this process, which can say whether printed text has reached its destination. */
+/**
+ * The standard output of this process, which can say whether printed text has reached its
+ * destination.
+ */
 public final class StandardOutput extends PrintWriter {
   private static final int TYPE_BITS = 0170000;
   private static final int PIPE = 0010000;
@@ -26,7 +29,10 @@ public final class StandardOutput extends PrintWriter {
     System.out.write(bytes, 0, bytes.length);
   }
 
-  /** Syncs the output if it is a file. Returns false while it is a pipe with text that its reader has not taken. */
+  /**
+   * Syncs the output if it is a file. Returns false while it is a pipe with text that its reader
+   * has not taken.
+   */
   public boolean settle() throws IOException {
     int type = type();
     if (type == REGULAR_FILE) {
@@ -44,7 +50,10 @@ public final class StandardOutput extends PrintWriter {
     }
   }
 
-  /** Never closed, which would close the output. On Linux, both ends of a pipe report its unread bytes. */
+  /**
+   * Never closed, which would close the output. On Linux, both ends of a pipe report its unread
+   * bytes.
+   */
   private static final class Pipe {
     static final InputStream UNREAD = new FileInputStream(FileDescriptor.out);
   }

@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.cli.option.ClientTlsOptions;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsPolicy;

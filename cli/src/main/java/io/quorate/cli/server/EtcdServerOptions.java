@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of processes that serve clients and etcd's API: stores and gateways. Filled in by picocli. */
+/**
+ * Options of processes that serve clients and etcd's API: stores and gateways. Filled in by
+ * picocli.
+ */
 final class EtcdServerOptions {
   @Option(
       names = "--pd",

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** Option for the cluster key, which authenticates the processes of a cluster. Filled in by picocli. */
+/**
+ * Option for the cluster key, which authenticates the processes of a cluster. Filled in by picocli.
+ */
 public final class KeyOptions {
   @Option(
       names = "--cluster-key",
@@ -40,7 +42,10 @@ public final class KeyOptions {
     return key;
   }
 
-  /** The mark is not removed, since that would change the key of a running cluster during an upgrade. */
+  /**
+   * The mark is not removed, since that would change the key of a running cluster during an
+   * upgrade.
+   */
   public static boolean hasByteOrderMark(Path file) {
     if (!Files.isRegularFile(file)) {
       return false;

@@ -136,7 +136,10 @@ final class MemberOptions {
     return ServerUrl.parseListening("--listen-peer-urls", listenPeers);
   }
 
-  /** etcd advertises a wildcard as it is. The SDK connects to this address, so it must name the machine. */
+  /**
+   * etcd advertises a wildcard as it is. The SDK connects to this address, so it must name the
+   * machine.
+   */
   ServerUrl advertisedClient() {
     String option = "--advertise-client-urls";
     ServerUrl listening = ServerUrl.preferred(clientUrls());
@@ -181,7 +184,9 @@ final class MemberOptions {
         .build();
   }
 
-  /** Returns {@code --initial-cluster} ordered by name. As in etcd, a name may have several URLs. */
+  /**
+   * Returns {@code --initial-cluster} ordered by name. As in etcd, a name may have several URLs.
+   */
   private Map<String, ServerUrl> members() {
     String option = "--initial-cluster";
     Map<String, List<ServerUrl>> urls = new HashMap<>();
@@ -206,7 +211,10 @@ final class MemberOptions {
     return members;
   }
 
-  /** @param sharesKey whether the cluster key is generated, and passed to servers with a peer certificate */
+  /**
+   * @param sharesKey whether the cluster key is generated, and passed to servers with a peer
+   *     certificate
+   */
   ClusterSettings cluster(boolean sharesKey) {
     if (!state.equals("new") && !state.equals("existing")) {
       throw new IllegalArgumentException(

@@ -9,6 +9,7 @@ import io.quorate.cli.exit.CommandFailedException;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.Termination;
 import io.quorate.health.HealthProbe;
 import io.quorate.health.HealthQuestion;
@@ -31,8 +32,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Serves the metrics of a process over HTTP: {@code /metrics} in the Prometheus format, and the pages of {@link HealthQuestion}.
- * Owned by {@link Observed}. Has two threads and a queue. Requests beyond it are refused.
+ * Serves the metrics of a process over HTTP: {@code /metrics} in the Prometheus format, and the
+ * pages of {@link HealthQuestion}. Owned by {@link Observed}. Has two threads and a queue. Requests
+ * beyond it are refused.
  */
 final class MetricsHost implements AutoCloseable {
   private static final int THREADS = 2;
@@ -119,10 +121,11 @@ final class MetricsHost implements AutoCloseable {
       respond(exchange, 404, "text/plain", "");
       return;
     }
-    var unused = probe
-        .check(page.get())
-        .thenAcceptAsync(found -> report(exchange, page.get(), found), threads)
-        .whenComplete((sent, failure) -> exchange.close());
+    Futures.onComplete(
+        probe
+            .check(page.get())
+            .thenAcceptAsync(found -> report(exchange, page.get(), found), threads),
+        (sent, failure) -> exchange.close());
   }
 
   private static Map<String, List<String>> parameters(URI uri) {

@@ -2,6 +2,7 @@ package io.quorate.cli.server;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.concurrent.Futures;
 import io.quorate.health.HealthProbe;
 import io.quorate.model.HostPort;
 import java.util.List;
@@ -10,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A running process and its metrics server, if there is one. Both are closed together. Owned by {@link ProcessLoop}.
+ * A running process and its metrics server, if there is one. Both are closed together. Owned by
+ * {@link ProcessLoop}.
  *
  * @param metrics closed after the node, to report meanwhile that it is stopping
  */
@@ -28,7 +30,7 @@ public record Observed<T extends AutoCloseable>(T node, Optional<MetricsHost> me
     try {
       T node = start.apply(metrics.registry());
       metrics.follow(health.apply(node));
-      var unused = failure.apply(node).thenAccept(metrics::unhealthy);
+      Futures.ignore(failure.apply(node).thenAccept(metrics::unhealthy));
       return new Observed<>(node, Optional.of(metrics));
     } catch (RuntimeException e) {
       metrics.close();

@@ -9,7 +9,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Options of a placement driver that do not depend on the form of its process. Filled in by picocli. */
+/**
+ * Options of a placement driver that do not depend on the form of its process. Filled in by
+ * picocli.
+ */
 final class PlacementOptions {
   @Option(
       names = "--auth-token-ttl",

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * Runs a server until the process is stopped. Blocks the main thread. The server is closed on the JVM's shutdown
- * thread.
+ * Runs a server until the process is stopped. Blocks the main thread. The server is closed on the
+ * JVM's shutdown thread.
  */
 public final class ProcessLoop {
   private static final Duration SPACE_CHECK_PERIOD = Duration.ofSeconds(2);
@@ -33,8 +33,9 @@ public final class ProcessLoop {
   }
 
   /**
-   * Starts the server, prints that it is ready, and waits for SIGTERM, SIGINT or its failure. Then closes it cleanly.
-   * After a failure by a full disk, starts it again in this process when there is free space.
+   * Starts the server, prints that it is ready, and waits for SIGTERM, SIGINT or its failure. Then
+   * closes it cleanly. After a failure by a full disk, starts it again in this process when there
+   * is free space.
    *
    * @param ready returns one line with the addresses of the server
    * @param failure returns a future that completes with the reason when the server cannot continue

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /** Determines the memory of the machine and of this JVM. Thread-safe. */
 public final class ProcessMemory {
   /**
-   * System property in MiB, set by the launcher. It also considers the limits of enclosing control groups, which not
-   * every JDK does.
+   * System property in MiB, set by the launcher. It also considers the limits of enclosing control
+   * groups, which not every JDK does.
    */
   private static final String MACHINE = "quorate.machine.memory";
 
@@ -33,7 +33,10 @@ public final class ProcessMemory {
         : ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
-  /** Returns the maximum heap size. {@link Runtime#maxMemory} omits the part that the garbage collector reserves. */
+  /**
+   * Returns the maximum heap size. {@link Runtime#maxMemory} omits the part that the garbage
+   * collector reserves.
+   */
   public static long heapBytes() {
     return option("MaxHeapSize");
   }

@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Metric registry of a process, with metrics of the JVM. Owned by the component that exports them. Thread-safe. */
+/**
+ * Metric registry of a process, with metrics of the JVM. Owned by the component that exports them.
+ * Thread-safe.
+ */
 public final class ProcessMeters implements AutoCloseable {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String RESIDENT = "VmRSS:";

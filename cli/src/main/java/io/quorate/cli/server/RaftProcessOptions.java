@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** Options of processes with Raft groups and a data directory: placement drivers and stores. Filled in by picocli. */
+/**
+ * Options of processes with Raft groups and a data directory: placement drivers and stores. Filled
+ * in by picocli.
+ */
 final class RaftProcessOptions {
   @Option(
       names = "--data-dir",

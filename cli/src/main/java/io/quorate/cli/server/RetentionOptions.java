@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Options for the retention of history, for all commands that start a cluster. Filled in by picocli. */
+/**
+ * Options for the retention of history, for all commands that start a cluster. Filled in by
+ * picocli.
+ */
 public final class RetentionOptions {
   private static final String MODE = "periodic";
   private static final String RETENTION = "1h";

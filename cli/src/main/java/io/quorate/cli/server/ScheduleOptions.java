@@ -13,8 +13,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Creates the scheduler options of {@code pd run} from the list of {@link Setting}s, which contains their names,
- * defaults and descriptions.
+ * Creates the scheduler options of {@code pd run} from the list of {@link Setting}s, which contains
+ * their names, defaults and descriptions.
  */
 public final class ScheduleOptions {
   private ScheduleOptions() {}

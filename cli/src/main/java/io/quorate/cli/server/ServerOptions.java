@@ -8,8 +8,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Options that all server processes share: TLS, authentication, metrics and the configuration file. Filled in by
- * picocli.
+ * Options that all server processes share: TLS, authentication, metrics and the configuration file.
+ * Filled in by picocli.
  */
 final class ServerOptions {
   @Mixin

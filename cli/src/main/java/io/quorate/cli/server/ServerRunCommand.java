@@ -32,7 +32,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code quorate server run}: runs a store and a placement driver in one process until it is stopped. */
+/**
+ * {@code quorate server run}: runs a store and a placement driver in one process until it is
+ * stopped.
+ */
 @Command(
     name = "run",
     sortOptions = false,
@@ -120,7 +123,10 @@ public final class ServerRunCommand implements Callable<Integer> {
     return node;
   }
 
-  /** A probe that follows the report of readiness must succeed. A single server needs one more heartbeat for that. */
+  /**
+   * A probe that follows the report of readiness must succeed. A single server needs one more
+   * heartbeat for that.
+   */
   private static void awaitHealth(ServerNode node) {
     long deadline = System.nanoTime() + HEALTH_TIMEOUT.toNanos();
     while (System.nanoTime() - deadline < 0

@@ -2,7 +2,7 @@ package io.quorate.cli.server;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
-import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.cli.option.ClientTlsOptions;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsConfig;
@@ -144,7 +144,10 @@ final class ServerTlsOptions {
         .build();
   }
 
-  /** Returns the TLS configuration of the client port. Other processes connect to it with their peer certificates. */
+  /**
+   * Returns the TLS configuration of the client port. Other processes connect to it with their peer
+   * certificates.
+   */
   Optional<ListenerTls> clients() {
     return clients(/* servesPeers= */ false);
   }
@@ -195,7 +198,10 @@ final class ServerTlsOptions {
     return Boolean.TRUE.equals(clientCertAuth);
   }
 
-  /** As in etcd, {@code --client-cert-auth=false} does not take back what the file of authorities implies. */
+  /**
+   * As in etcd, {@code --client-cert-auth=false} does not take back what the file of authorities
+   * implies.
+   */
   private boolean demandsCertificates() {
     return namesUsers() || (trustedCaFile != null && !clientsWithoutCert);
   }
@@ -210,7 +216,10 @@ final class ServerTlsOptions {
             new ListenerTls(identity, peerTrusted(), /* demanding= */ true).withPolicy(policy));
   }
 
-  /** Returns the allowed names of cluster processes for a port that they share with clients; empty: any. */
+  /**
+   * Returns the allowed names of cluster processes for a port that they share with clients; empty:
+   * any.
+   */
   Set<String> peerNamesAtClientPort() {
     if (restrictsPeerNames() && !demandsCertificates() && peerTrusted().isEmpty()) {
       throw new IllegalArgumentException(
@@ -219,7 +228,9 @@ final class ServerTlsOptions {
     return names(peerAllowedNames);
   }
 
-  /** Returns whether the peer port accepts certificates of clients. Reads the files of authorities. */
+  /**
+   * Returns whether the peer port accepts certificates of clients. Reads the files of authorities.
+   */
   boolean admitsClientsAsPeers() {
     return !restrictsPeerNames()
         && clients().filter(ListenerTls::sharesAuthority).isPresent();
@@ -257,13 +268,19 @@ final class ServerTlsOptions {
         .checksAddress(!skipAddressCheck);
   }
 
-  /** Applies the restrictions of outgoing connections to this process, and logs the warning. Called before the process starts. */
+  /**
+   * Applies the restrictions of outgoing connections to this process, and logs the warning. Called
+   * before the process starts.
+   */
   void apply() {
     OutboundTls.restrict(outboundPolicy());
     warning().ifPresent(LoggerFactory.getLogger(ServerTlsOptions.class)::warn);
   }
 
-  /** Returns the TLS configuration of the connections to the peer ports and client ports of other processes. */
+  /**
+   * Returns the TLS configuration of the connections to the peer ports and client ports of other
+   * processes.
+   */
   Optional<TlsConfig> outbound() {
     Optional<TlsConfig.Identity> own = peer();
     if (own.isEmpty()

@@ -36,7 +36,10 @@ record ServerUrl(HostPort address, boolean tls) {
         .toList();
   }
 
-  /** Like {@link #parseList}, without {@code localhost} if its address is listed, too. A port can be bound only once. */
+  /**
+   * Like {@link #parseList}, without {@code localhost} if its address is listed, too. A port can be
+   * bound only once.
+   */
   static List<ServerUrl> parseListening(String option, String text) {
     List<ServerUrl> urls = parseList(option, text);
     return urls.stream()
@@ -45,7 +48,9 @@ record ServerUrl(HostPort address, boolean tls) {
         .toList();
   }
 
-  /** Returns the URL to advertise: the first one that other machines can use, or else the first one. */
+  /**
+   * Returns the URL to advertise: the first one that other machines can use, or else the first one.
+   */
   static ServerUrl preferred(List<ServerUrl> urls) {
     return urls.stream()
         .filter(url -> !url.address.isLoopback())
@@ -71,7 +76,10 @@ record ServerUrl(HostPort address, boolean tls) {
     return new ServerUrl(new HostPort(host, address.port()), tls);
   }
 
-  /** Returns whether both URLs are equal once their names are resolved, as etcd compares them. May block on DNS. */
+  /**
+   * Returns whether both URLs are equal once their names are resolved, as etcd compares them. May
+   * block on DNS.
+   */
   boolean resolvesLike(ServerUrl other) {
     return equals(other)
         || (equals(other.withHost(address.host()))

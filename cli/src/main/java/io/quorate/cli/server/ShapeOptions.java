@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Options for the initial regions of a new cluster. Later starts ignore them. Filled in by picocli. */
+/**
+ * Options for the initial regions of a new cluster. Later starts ignore them. Filled in by picocli.
+ */
 public final class ShapeOptions {
   @Option(
       names = "--split-keys",

@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/** Reports to systemd, for units of {@code Type=notify}. The JDK has no datagram sockets of the Unix domain. Stateless. Blocks. */
+/**
+ * Reports to systemd, for units of {@code Type=notify}. The JDK has no datagram sockets of the Unix
+ * domain. Stateless. Blocks.
+ */
 final class SystemdNotifier {
   private static final long TIMEOUT_SECONDS = 5;
 
@@ -21,7 +24,8 @@ final class SystemdNotifier {
   /**
    * Reports that the process is ready. A failure is logged.
    *
-   * @param socket value of {@code NOTIFY_SOCKET}: a path, a name after @, or empty if there is no service manager
+   * @param socket value of {@code NOTIFY_SOCKET}: a path, a name after @, or empty if there is no
+   *     service manager
    */
   static void notifyReady(String socket) {
     if (socket.isEmpty()) {

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Versions and cipher suites of all TLS connections of a process, with etcd's names. Filled in by picocli. */
+/**
+ * Versions and cipher suites of all TLS connections of a process, with etcd's names. Filled in by
+ * picocli.
+ */
 final class TlsProtocolOptions {
   @Option(
       names = "--tls-min-version",

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One setting of a configuration file. The syntax is that of {@link Properties}, with comments after values and
- * quotes. Pure.
+ * One setting of a configuration file. The syntax is that of {@link Properties}, with comments
+ * after values and quotes. Pure.
  *
  * @param number number of its first line, from 1
  * @param name name of the option
@@ -70,7 +70,10 @@ public record ConfigLine(int number, String name, String text) {
     return backslashes % 2 == 1;
   }
 
-  /** Escapes an absolute path or another value that starts and ends with neither a blank nor a quote. */
+  /**
+   * Escapes an absolute path or another value that starts and ends with neither a blank nor a
+   * quote.
+   */
   public static String escape(String value) {
     return value.replace("\\", "\\\\").replace("#", "\\#");
   }

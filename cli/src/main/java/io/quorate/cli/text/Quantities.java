@@ -11,14 +11,20 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses durations such as {@code 300ms} and {@code 1m30s}, and sizes such as {@code 64MiB} and {@code 2GB}. Pure. */
+/**
+ * Parses durations such as {@code 300ms} and {@code 1m30s}, and sizes such as {@code 64MiB} and
+ * {@code 2GB}. Pure.
+ */
 public final class Quantities {
   private static final Pattern NUMBER_AND_UNIT =
       Pattern.compile("(\\d{1,15}(?:\\.\\d{1,2})?)\\s*([A-Za-z]*)\\s*");
   private static final Map<String, Long> MILLIS =
       Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
-  /** All units are powers of 1024, as in the JVM's and TiKV's options. The launcher has the same rule. */
+  /**
+   * All units are powers of 1024, as in the JVM's and TiKV's options. The launcher has the same
+   * rule.
+   */
   private static final Pattern SIZE_UNIT = Pattern.compile("b?|([kmgt])i?b?");
 
   private Quantities() {}

@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Carries arbitrary bytes in strings. A byte that is not part of a UTF-8 sequence becomes an unpaired surrogate from
- * U+DC80 to U+DCFF, as in Python's PEP 383. Stateless.
+ * Carries arbitrary bytes in strings. A byte that is not part of a UTF-8 sequence becomes an
+ * unpaired surrogate from U+DC80 to U+DCFF, as in Python's PEP 383. Stateless.
  */
 public final class RawText {
   private static final int ESCAPE = 0xdc00;
@@ -70,7 +70,8 @@ public final class RawText {
   }
 
   /**
-   * Returns the arguments of this process with the bytes that the JVM could not decode in the current locale.
+   * Returns the arguments of this process with the bytes that the JVM could not decode in the
+   * current locale.
    *
    * @throws IllegalArgumentException if bytes are lost and the system does not provide them
    */

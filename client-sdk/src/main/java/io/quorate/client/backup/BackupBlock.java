@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * File format for keys in backups. A file is a sequence of blocks {@code length ‖ keys ‖ CRC-32C of both}. A key is
- * {@code length ‖ key ‖ length ‖ value ‖ create ‖ mod ‖ version ‖ lease}. If the highest bit of the first length is set, a time to live follows. Numbers are big-endian. Pure.
+ * File format for keys in backups. A file is a sequence of blocks {@code length ‖ keys ‖ CRC-32C of
+ * both}. A key is {@code length ‖ key ‖ length ‖ value ‖ create ‖ mod ‖ version ‖ lease}. If the
+ * highest bit of the first length is set, a time to live follows. Numbers are big-endian. Pure.
  *
  * @hidden
  */
@@ -29,7 +30,10 @@ public final class BackupBlock {
 
   private BackupBlock() {}
 
-  /** Returns the first bytes of a file that contains only blocks. The last byte is the format version. */
+  /**
+   * Returns the first bytes of a file that contains only blocks. The last byte is the format
+   * version.
+   */
   public static byte[] magic() {
     return MAGIC.clone();
   }

@@ -8,8 +8,9 @@ import io.quorate.model.Bytes;
 import io.quorate.proto.AuthRules;
 
 /**
- * Leases, users and roles in the form of keys, so that they are stored in a {@link BackupBlock}. Such a record has an
- * empty key, which no user key has, and its kind in place of the version. Pure.
+ * Leases, users and roles in the form of keys, so that they are stored in a {@link BackupBlock}.
+ * Such a record has an empty key, which no user key has, and its kind in place of the version.
+ * Pure.
  *
  * @hidden
  */
@@ -20,7 +21,9 @@ public final class BackupRecords {
 
   private BackupRecords() {}
 
-  /** Returns a record of the time to live with which a lease was granted; 0 if the lease has ended. */
+  /**
+   * Returns a record of the time to live with which a lease was granted; 0 if the lease has ended.
+   */
   public static KeyValue lease(long id, long ttlSeconds) {
     return new KeyValue(Bytes.EMPTY, Bytes.EMPTY, ttlSeconds, 0, LEASE, id);
   }

@@ -19,7 +19,10 @@ public final class LeaseListing {
 
   private LeaseListing() {}
 
-  /** Returns the granted time to live in seconds of each existing lease that was granted up to a revision, by id. */
+  /**
+   * Returns the granted time to live in seconds of each existing lease that was granted up to a
+   * revision, by id.
+   */
   public static CompletableFuture<Map<Long, Long>> read(LeaseClient leases, long revision) {
     Map<Long, Long> found = Collections.synchronizedMap(new TreeMap<>(Long::compareUnsigned));
     return leases.list().thenCompose(ids -> {

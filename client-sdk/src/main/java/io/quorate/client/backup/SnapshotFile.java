@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Format of a streamed snapshot in one file: header, blocks of {@link BackupBlock}, trailer, zeros up to a multiple of
- * 512 bytes, SHA-256 of everything before it. The blocks contain {@link BackupRecords}, which version 1 lacks, and then
- * the keys in their order. etcd's tools expect the padding and the checksum (etcdctl snapshot save only checks the
- * length). Pure.
+ * Format of a streamed snapshot in one file: header, blocks of {@link BackupBlock}, trailer, zeros
+ * up to a multiple of 512 bytes, SHA-256 of everything before it. The blocks contain
+ * {@link BackupRecords}, which version 1 lacks, and then the keys in their order. etcd's tools
+ * expect the padding and the checksum (etcdctl snapshot save only checks the length). Pure.
  *
  * @hidden
  */

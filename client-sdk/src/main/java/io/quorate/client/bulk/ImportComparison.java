@@ -20,7 +20,9 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
   /** The values in the cluster may have any size, so this number limits the memory. */
   private static final int KEYS_PER_READ = 64;
 
-  /** Reads the keys of a batch, which are in key order. Needs no permission for other keys. Blocks. */
+  /**
+   * Reads the keys of a batch, which are in key order. Needs no permission for other keys. Blocks.
+   */
   static ImportComparison of(ImportTarget client, List<KeyValue> batch) {
     if (isKnownEmpty(client, batch)) {
       return new ImportComparison(batch, new TreeMap<>());

@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Sorts the keys of an import, each with its value and the place where it was read. Not thread-safe. Blocks on disk I/O. */
+/**
+ * Sorts the keys of an import, each with its value and the place where it was read. Not
+ * thread-safe. Blocks on disk I/O.
+ */
 public final class ImportEntries implements AutoCloseable {
   /** The values are {@code length ‖ origin ‖ value}. */
   private final ExternalSort<Bytes, Map.Entry<Bytes, Bytes>> sort;

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Writes the batches of an import. A store refuses a batch with a key that has another value, so a concurrent write is never
- * replaced unless that was requested. Thread-safe. Blocks.
+ * Writes the batches of an import. A store refuses a batch with a key that has another value, so a
+ * concurrent write is never replaced unless that was requested. Thread-safe. Blocks.
  */
 public final class ImportSender {
   /** Number of request timeouts after which a batch has failed. */
@@ -96,7 +96,10 @@ public final class ImportSender {
     }
   }
 
-  /** Leaves out the keys that the cluster has already. A batch with a conflict remains whole, for the store to refuse. */
+  /**
+   * Leaves out the keys that the cluster has already. A batch with a conflict remains whole, for
+   * the store to refuse.
+   */
   private List<KeyValue> withoutEqual(List<KeyValue> batch) {
     ImportComparison now = compare(batch);
     return now.different().isEmpty() ? now.missing() : batch;
@@ -126,7 +129,7 @@ public final class ImportSender {
   }
 
   private void write(Supplier<CompletableFuture<?>> request) {
-    var unused = retried(() -> {
+    retried(() -> {
       try {
         var result = request.get().join();
         written = true;

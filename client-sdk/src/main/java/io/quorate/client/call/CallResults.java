@@ -47,7 +47,10 @@ public final class CallResults {
         : QuorateException.of(placement);
   }
 
-  /** Converts the result of a future. Unlike {@code thenApply}, it passes a failure on without a wrapper. */
+  /**
+   * Converts the result of a future. Unlike {@code thenApply}, it passes a failure on without a
+   * wrapper.
+   */
   public static <T, U> CompletableFuture<U> map(
       CompletableFuture<T> future, Function<? super T, ? extends U> convert) {
     return Futures.publish(future.thenApply(convert), Runnable::run, Futures::cause);

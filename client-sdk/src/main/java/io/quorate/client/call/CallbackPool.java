@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the user's callbacks: dependents of futures, watch listeners and transaction functions. They run with the
- * context class loader of the thread that created the client, as {@code ServiceLoader} and frameworks expect. Owned by
- * a client. Thread-safe.
+ * Runs the user's callbacks: dependents of futures, watch listeners and transaction functions. They
+ * run with the context class loader of the thread that created the client, as {@code ServiceLoader}
+ * and frameworks expect. Owned by a client. Thread-safe.
  */
 /*
  * No callback is dropped, since its caller would wait forever. A callback that the executor rejects, because the client
@@ -43,8 +43,8 @@ public final class CallbackPool implements Executor, AutoCloseable {
   }
 
   /**
-   * Creates a fork-join pool, which adds threads while callbacks wait for other futures of the client. Its threads are
-   * daemons.
+   * Creates a fork-join pool, which adds threads while callbacks wait for other futures of the
+   * client. Its threads are daemons.
    */
   private static ForkJoinPool open(int threads) {
     AtomicInteger number = new AtomicInteger();
@@ -90,7 +90,10 @@ public final class CallbackPool implements Executor, AutoCloseable {
     return Futures.publish(direct, this, CallResults::unwrap);
   }
 
-  /** Waits up to 5 s for running callbacks, unless one of them is the caller. Later ones continue after that. */
+  /**
+   * Waits up to 5 s for running callbacks, unless one of them is the caller. Later ones continue
+   * after that.
+   */
   @Override
   public void close() {
     ForkJoinPool pool = own;

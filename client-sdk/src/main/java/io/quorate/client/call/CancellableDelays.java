@@ -1,6 +1,7 @@
 package io.quorate.client.call;
 
 import io.quorate.client.ClientClosedException;
+import io.quorate.concurrent.Futures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks the delays and waits of a client and ends them all when the client is closed. Owned by {@link RegionClient}.
- * Thread-safe.
+ * Tracks the delays and waits of a client and ends them all when the client is closed. Owned by
+ * {@link RegionClient}. Thread-safe.
  */
 public final class CancellableDelays {
   private final ScheduledExecutorService loop;
@@ -26,8 +27,8 @@ public final class CancellableDelays {
   }
 
   /**
-   * Returns a future that completes after the delay. It fails with {@link ClientClosedException} if the client is
-   * closed, and may be cancelled.
+   * Returns a future that completes after the delay. It fails with {@link ClientClosedException} if
+   * the client is closed, and may be cancelled.
    */
   public CompletableFuture<Void> pause(long nanos) {
     CompletableFuture<Void> over = new CompletableFuture<>();
@@ -36,7 +37,7 @@ public final class CancellableDelays {
     try {
       Future<?> timer =
           loop.schedule(() -> over.complete(null), Math.max(0, nanos), TimeUnit.NANOSECONDS);
-      var unused = over.whenComplete((done, failure) -> {
+      Futures.onComplete(over, (done, failure) -> {
         timer.cancel(false);
         open.remove(number);
       });
@@ -50,19 +51,22 @@ public final class CancellableDelays {
     return over;
   }
 
-  /** Returns the result of the given future, or {@link ClientClosedException} if the client is closed first. */
+  /**
+   * Returns the result of the given future, or {@link ClientClosedException} if the client is
+   * closed first.
+   */
   public <T> CompletableFuture<T> untilClosed(CompletableFuture<T> future) {
     CompletableFuture<T> result = new CompletableFuture<>();
     CompletableFuture<Void> over = new CompletableFuture<>();
     long number = numbers.incrementAndGet();
     open.put(number, over);
-    var unusedEnd = over.whenComplete((done, ended) -> {
+    Futures.onComplete(over, (done, ended) -> {
       open.remove(number);
       if (ended != null) {
         result.completeExceptionally(ended);
       }
     });
-    var unused = future.whenComplete((value, failure) -> {
+    Futures.onComplete(future, (value, failure) -> {
       if (failure == null) {
         result.complete(value);
       } else {

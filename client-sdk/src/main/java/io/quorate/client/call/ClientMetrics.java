@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the client's metrics: request latency by kind and outcome, retries, retries of writes with an unknown
- * outcome, and route lookups. Thread-safe.
+ * Records the client's metrics: request latency by kind and outcome, retries, retries of writes
+ * with an unknown outcome, and route lookups. Thread-safe.
  */
 public final class ClientMetrics {
   private final boolean enabled;

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The client's view of the cluster's request limits. Each lookup of a region updates it. A request is refused only by limits that were
- * requested after it began, so a raised limit needs no new client. Owned by {@link RegionClient}. Thread-safe.
+ * The client's view of the cluster's request limits. Each lookup of a region updates it. A request
+ * is refused only by limits that were requested after it began, so a raised limit needs no new
+ * client. Owned by {@link RegionClient}. Thread-safe.
  *
  * @hidden
  */
@@ -35,7 +36,10 @@ public final class ClusterLimits {
     return placement.knownLimits();
   }
 
-  /** Returns the known limits if they cover the needed ones, and otherwise the current limits, which may not. */
+  /**
+   * Returns the known limits if they cover the needed ones, and otherwise the current limits, which
+   * may not.
+   */
   public CompletableFuture<RequestLimits> get(RequestLimits needed, long deadlineNanos) {
     RequestLimits known = known();
     return known.covers(needed) ? CompletableFuture.completedFuture(known) : current(deadlineNanos);
@@ -69,7 +73,10 @@ public final class ClusterLimits {
         && regions.features().has(featureLevel(operation));
   }
 
-  /** Returns a future that fails unless the cluster accepts the size and the features of the operation. */
+  /**
+   * Returns a future that fails unless the cluster accepts the size and the features of the
+   * operation.
+   */
   CompletableFuture<Void> admit(RegionOperation<?> operation, long deadlineNanos) {
     if (operation.sizeBytes() > clientBytes) {
       return tooLarge(operation, clientBytes);

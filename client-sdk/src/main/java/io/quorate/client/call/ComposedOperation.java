@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param key key that selects the region
  * @param span range of all keys involved; null if {@code key} is the only one
  * @param writes whether the operation is not idempotent
- * @param respectsLocks whether to wait for locks of other transactions; otherwise the operation fails on them
+ * @param respectsLocks whether to wait for locks of other transactions; otherwise the operation
+ *     fails on them
  * @param sizeBytes estimated size of the request
  * @param body sets the body of the request
  * @param responseType expected type of the response body
@@ -38,8 +39,8 @@ public record ComposedOperation<T>(
   }
 
   /**
-   * Only a transaction that is written in one step needs an idempotency key. The other operations are idempotent by
-   * their own rules.
+   * Only a transaction that is written in one step needs an idempotency key. The other operations
+   * are idempotent by their own rules.
    */
   @Override
   public boolean hasIdempotencyKey() {

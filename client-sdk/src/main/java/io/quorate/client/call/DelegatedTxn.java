@@ -7,8 +7,9 @@ import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 
 /**
- * A transaction over several regions that a store coordinates. A coordinator reads the keys that it deletes, and those whose value,
- * lease or deadline it keeps. So a client delegates the transaction if its user may only write them. Immutable.
+ * A transaction over several regions that a store coordinates. A coordinator reads the keys that it
+ * deletes, and those whose value, lease or deadline it keeps. So a client delegates the transaction
+ * if its user may only write them. Immutable.
  */
 public record DelegatedTxn(RegionOperation.Commit txn) implements RegionOperation<TxnResult> {
   @Override

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Holds back requests until the cluster has the feature level that they need. An older store would ignore
- * their new fields. Owned by {@link RegionClient}. Thread-safe.
+ * Holds back requests until the cluster has the feature level that they need. An older store would
+ * ignore their new fields. Owned by {@link RegionClient}. Thread-safe.
  */
 public final class FeatureGate {
   /** Maximum wait. A new or upgraded cluster raises its level within this time. */
@@ -44,7 +44,10 @@ public final class FeatureGate {
     });
   }
 
-  /** Returns a future that completes when the cluster has the level, and otherwise fails with a {@link QuorateException}. */
+  /**
+   * Returns a future that completes when the cluster has the level, and otherwise fails with a
+   * {@link QuorateException}.
+   */
   public CompletableFuture<Void> await(int needed, long deadlineNanos) {
     long now = System.nanoTime();
     return level.get() >= needed

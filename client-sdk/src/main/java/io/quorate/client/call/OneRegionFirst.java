@@ -8,12 +8,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Runs an operation in one region and falls back to several regions if its keys span them. Stateless. */
+/**
+ * Runs an operation in one region and falls back to several regions if its keys span them.
+ * Stateless.
+ */
 public final class OneRegionFirst {
   private OneRegionFirst() {}
 
   /**
-   * Returns the result of the single-region operation. If that fails because its keys span regions, runs the other one.
+   * Returns the result of the single-region operation. If that fails because its keys span regions,
+   * runs the other one.
    */
   public static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> one, Supplier<CompletableFuture<T>> several) {
@@ -21,7 +25,10 @@ public final class OneRegionFirst {
         one, refused -> refused.code() == RefusalCode.SPANS_REGIONS, refused -> several.get());
   }
 
-  /** Returns the result of the first way, or of the other one if the first is refused for the reason. */
+  /**
+   * Returns the result of the first way, or of the other one if the first is refused for the
+   * reason.
+   */
   public static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> one,
       Predicate<RefusedException> reason,

@@ -7,6 +7,7 @@ import io.quorate.client.retry.Failure;
 import io.quorate.client.route.Route;
 import io.quorate.client.store.Deliveries;
 import io.quorate.client.store.StoreCall;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
@@ -21,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation with its state over all attempts. Not thread-safe: owned by the caller until it is submitted, then by
- * an I/O loop. {@link RegionClient} hands it over.
+ * One operation with its state over all attempts. Not thread-safe: owned by the caller until it is
+ * submitted, then by an I/O loop. {@link RegionClient} hands it over.
  */
 final class RegionCall<T> extends StoreCall implements Runnable {
   /** Estimated bytes around the body: ids, epoch, deadline. */
@@ -55,9 +56,10 @@ final class RegionCall<T> extends StoreCall implements Runnable {
    * Creates a call.
    *
    * @param sequence sequence number of a write; 0 for a read
-   * @param hasIdempotencyKey whether the region receives an idempotency key, so that it recognizes a retried write
-   * @param direct whether an I/O thread may complete the future, because a blocked thread or the client's own code
-   *     waits for it
+   * @param hasIdempotencyKey whether the region receives an idempotency key, so that it recognizes
+   *     a retried write
+   * @param direct whether an I/O thread may complete the future, because a blocked thread or the
+   *     client's own code waits for it
    */
   RegionCall(
       RegionClient client,
@@ -81,8 +83,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     RequestTracer.Span started = tracer.begin(
         RequestTracer.Side.CLIENT, "quorate " + operation.kind().tag(), /* parent= */ "");
     span = started;
-    var unused = future.whenComplete(
-        (done, failure) -> started.end(failure == null ? null : failure.toString()));
+    Futures.onComplete(
+        future, (done, failure) -> started.end(failure == null ? null : failure.toString()));
   }
 
   /** Returns the span of the call; one that records nothing if it is not traced. */
@@ -188,7 +190,9 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     setAttemptDeadlineNanos(attemptDeadlineNanos);
   }
 
-  /** Records a lock conflict. A range read is then bound to the revision at which it met the locks. */
+  /**
+   * Records a lock conflict. A range read is then bound to the revision at which it met the locks.
+   */
   LockWait onLockConflict(long revision) {
     if (revision > 0) {
       operation = operation.at(revision);
@@ -260,7 +264,10 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     }
   }
 
-  /** Ends the call after an exception. Its connection has released it, and must go on with the other calls. */
+  /**
+   * Ends the call after an exception. Its connection has released it, and must go on with the other
+   * calls.
+   */
   private void abort(RuntimeException thrown, Deliveries deliveries) {
     fail(
         operation.writes()

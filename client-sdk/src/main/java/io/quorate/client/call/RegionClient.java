@@ -16,6 +16,7 @@ import io.quorate.client.route.Route;
 import io.quorate.client.store.Deliveries;
 import io.quorate.client.store.RetryBudget;
 import io.quorate.client.transport.ChannelFactory;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
@@ -40,8 +41,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends operations to the region that owns their keys: it finds the route, sends the request and retries according to
- * the retry policy. Owned by a client. Thread-safe, never blocks.
+ * Sends operations to the region that owns their keys: it finds the route, sends the request and
+ * retries according to the retry policy. Owned by a client. Thread-safe, never blocks.
  */
 public final class RegionClient {
   private final ClientConfig config;
@@ -62,7 +63,10 @@ public final class RegionClient {
   private final CancellableDelays cancellableDelays;
   private volatile boolean closed;
 
-  /** @param lockConflicts called at each conflict. Its result sends requests through this client, so it is created later */
+  /**
+   * @param lockConflicts called at each conflict. Its result sends requests through this client, so
+   *     it is created later
+   */
   public RegionClient(
       ClientConfig config,
       PlacementClient placement,
@@ -139,7 +143,7 @@ public final class RegionClient {
     if (limits.admits(operation)) {
       start(call);
     } else {
-      var unused = limits.admit(operation, deadlineNanos).whenComplete((open, failure) -> {
+      Futures.onComplete(limits.admit(operation, deadlineNanos), (open, failure) -> {
         if (failure == null) {
           start(call);
         } else {
@@ -169,13 +173,13 @@ public final class RegionClient {
   }
 
   /**
-   * Returns the result of the future, or {@link UnavailableException} at the deadline, or {@link ClientClosedException}
-   * when the client is closed.
+   * Returns the result of the future, or {@link UnavailableException} at the deadline, or
+   * {@link ClientClosedException} when the client is closed.
    */
   public <T> CompletableFuture<T> bounded(CompletableFuture<T> future, long deadlineNanos) {
     CompletableFuture<T> bounded = new CompletableFuture<>();
     CompletableFuture<Void> timeout = cancellableDelays.pause(deadlineNanos - System.nanoTime());
-    var unusedEnd = timeout.whenComplete((over, ended) -> {
+    Futures.onComplete(timeout, (over, ended) -> {
       if (ended == null) {
         bounded.completeExceptionally(
             new UnavailableException("the placement driver did not respond before the deadline"));
@@ -183,7 +187,7 @@ public final class RegionClient {
         bounded.completeExceptionally(ended);
       }
     });
-    var unused = future.whenComplete((value, failure) -> {
+    Futures.onComplete(future, (value, failure) -> {
       timeout.cancel(false);
       if (failure == null) {
         bounded.complete(value);
@@ -198,7 +202,9 @@ public final class RegionClient {
     return bounded;
   }
 
-  /** Sends the next attempt of a call. Never throws: the call has no timer yet that would end it. */
+  /**
+   * Sends the next attempt of a call. Never throws: the call has no timer yet that would end it.
+   */
   public void start(RegionCall<?> call) {
     try {
       send(call);
@@ -240,8 +246,8 @@ public final class RegionClient {
   }
 
   /**
-   * Selects the replica for the next attempt. If any replica may serve the request, the choice alternates between a
-   * near or random replica and the leader, since only one of them may be up.
+   * Selects the replica for the next attempt. If any replica may serve the request, the choice
+   * alternates between a near or random replica and the leader, since only one of them may be up.
    */
   private Peer selectPeer(Route route, RegionCall<?> call) {
     int failures = call.failures();
@@ -255,7 +261,10 @@ public final class RegionClient {
         .orElseGet(() -> route.anyPeer(ThreadLocalRandom.current()));
   }
 
-  /** Replaces a peer whose store has just failed. Another voter holds the request until the new leader is known. */
+  /**
+   * Replaces a peer whose store has just failed. Another voter holds the request until the new
+   * leader is known.
+   */
   private Peer avoidingFailed(Route route, Peer next, int failures) {
     long now = System.nanoTime();
     if (!connections.hasJustFailed(next.store(), now)) {
@@ -277,7 +286,10 @@ public final class RegionClient {
     return attempt - call.deadlineNanos() < 0 ? attempt : call.deadlineNanos();
   }
 
-  /** Returns the newest revision that any store has returned. A request sent now is executed after it. */
+  /**
+   * Returns the newest revision that any store has returned. A request sent now is executed after
+   * it.
+   */
   public long newestRevision() {
     return newestRevision.get();
   }
@@ -288,7 +300,9 @@ public final class RegionClient {
     }
   }
 
-  /** Handles a successful attempt. If the route had no leader, the responding replica is the leader. */
+  /**
+   * Handles a successful attempt. If the route had no leader, the responding replica is the leader.
+   */
   public void succeeded(RegionCall<?> call) {
     retryBudget.succeeded();
     Route route = call.route();
@@ -338,7 +352,8 @@ public final class RegionClient {
   }
 
   /**
-   * Handles a lock conflict. The request was certainly not executed, and is sent again after its locks were resolved.
+   * Handles a lock conflict. The request was certainly not executed, and is sent again after its
+   * locks were resolved.
    */
   void locked(RegionCall<?> call, Response response) {
     LockWait wait = call.onLockConflict(response.getRevision());
@@ -346,12 +361,13 @@ public final class RegionClient {
         call,
         "the request did not finish before the deadline because of locks: "
             + response.getRefusal().getMessage());
-    var unused = wait.unblock(
+    Futures.onComplete(
+        wait.unblock(
             lockConflicts.get(),
             response.getRefusal(),
             response.getRevision(),
-            call.deadlineNanos())
-        .whenComplete((done, failure) -> {
+            call.deadlineNanos()),
+        (done, failure) -> {
           timer.cancel(false);
           if (parked.remove(call)) {
             start(call);
@@ -369,7 +385,7 @@ public final class RegionClient {
       }
       if (retry.refresh()) {
         call.span().run(() -> {
-          var unused = directory.refresh(route.region());
+          Futures.ignore(directory.refresh(route.region()));
         });
       }
     }
@@ -378,7 +394,8 @@ public final class RegionClient {
       return;
     }
     parked.add(call);
-    var unused = loop.schedule(
+    Futures.schedule(
+        loop,
         () -> {
           if (parked.remove(call)) {
             start(call);
@@ -396,7 +413,7 @@ public final class RegionClient {
         "no placement driver of " + config.placement()
             + " returned the region of the key before the deadline"
             + (last == null ? "" : "; last: " + last.message()));
-    var unused = loaded.whenComplete((done, failure) -> {
+    Futures.onComplete(loaded, (done, failure) -> {
       timer.cancel(false);
       if (!parked.remove(call)) {
         return;

@@ -52,12 +52,17 @@ public interface RegionOperation<T> {
     return false;
   }
 
-  /** Returns whether the request carries an idempotency key, which allows retries after an unknown outcome. */
+  /**
+   * Returns whether the request carries an idempotency key, which allows retries after an unknown
+   * outcome.
+   */
   default boolean hasIdempotencyKey() {
     return writes();
   }
 
-  /** Returns whether to wait for locks of other transactions. Otherwise the operation fails on them. */
+  /**
+   * Returns whether to wait for locks of other transactions. Otherwise the operation fails on them.
+   */
   default boolean respectsLocks() {
     return true;
   }
@@ -246,7 +251,10 @@ public interface RegionOperation<T> {
       return Protocol.KEY_OPERATIONS;
     }
 
-    /** After an unknown outcome no region is skipped, since any of them may have the key of the earlier attempt. */
+    /**
+     * After an unknown outcome no region is skipped, since any of them may have the key of the
+     * earlier attempt.
+     */
     @Override
     public Optional<RegionOperation<AppendResult>> redirect(
         Refusal refusal, boolean outcomeUnknown) {

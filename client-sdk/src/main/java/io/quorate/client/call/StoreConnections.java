@@ -14,8 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Holds one connection per store, and replaces it when the store has a new address or incarnation. Owned by {@link RegionClient}.
- * Thread-safe.
+ * Holds one connection per store, and replaces it when the store has a new address or incarnation.
+ * Owned by {@link RegionClient}. Thread-safe.
  */
 final class StoreConnections implements AutoCloseable {
   private final ClientConfig config;
@@ -28,7 +28,8 @@ final class StoreConnections implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param clusterId returns the cluster id, which is known after the first response from a placement driver
+   * @param clusterId returns the cluster id, which is known after the first response from a
+   *     placement driver
    */
   StoreConnections(
       ClientConfig config,

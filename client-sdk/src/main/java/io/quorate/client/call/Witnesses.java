@@ -7,9 +7,15 @@ import io.quorate.model.Peer;
 import io.quorate.proto.RangeRequest;
 import io.quorate.proto.Request;
 
-/** Adds the terms of this process's followers to the reads that they can confirm. Owned by {@link RegionClient}. Thread-safe. */
+/**
+ * Adds the terms of this process's followers to the reads that they can confirm. Owned by
+ * {@link RegionClient}. Thread-safe.
+ */
 public record Witnesses(LocalReplicas replicas, OracleClient oracle) {
-  /** Returns whether a read of the region is faster if this client requests its revision first, than if the leader does. */
+  /**
+   * Returns whether a read of the region is faster if this client requests its revision first, than
+   * if the leader does.
+   */
   public boolean shortenReadOf(Route route) {
     Peer leader = route.leader();
     return leader != null
@@ -17,7 +23,10 @@ public record Witnesses(LocalReplicas replicas, OracleClient oracle) {
         && replicas.ofRegion(route.region().id().value()).isPresent();
   }
 
-  /** The revision is known before the term is read. So a leader that is elected later writes only above it. */
+  /**
+   * The revision is known before the term is read. So a leader that is elected later writes only
+   * above it.
+   */
   void addTo(Request.Builder request) {
     if (replicas == LocalReplicas.NONE || !request.hasRange()) {
       return;

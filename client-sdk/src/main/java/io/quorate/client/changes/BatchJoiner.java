@@ -31,7 +31,10 @@ final class BatchJoiner {
     return (long) kv.key().length() + kv.value().length();
   }
 
-  /** Returns whether the next batch of the feed can be added: changes are never joined to the copy before them. */
+  /**
+   * Returns whether the next batch of the feed can be added: changes are never joined to the copy
+   * before them.
+   */
   boolean hasCapacity(ChangeSinkOptions options) {
     return copied.size() + changes.size() < options.batchKeys()
         && bytes < options.batchBytes()

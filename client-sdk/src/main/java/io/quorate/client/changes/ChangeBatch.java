@@ -8,8 +8,8 @@ import java.util.List;
  * Part of a {@link ChangeFeed}: either keys of the copy or changes after it.
  *
  * @param copied keys of the copy, in key order, as of its revision
- * @param changes changes in revision order; all changes of one revision are in the same batch, unless
- *     {@link Checkpoint#isInsideRevision}
+ * @param changes changes in revision order; all changes of one revision are in the same batch,
+ *     unless {@link Checkpoint#isInsideRevision}
  * @param checkpoint position after this batch
  */
 public record ChangeBatch(List<KeyValue> copied, List<WatchEvent> changes, Checkpoint checkpoint) {

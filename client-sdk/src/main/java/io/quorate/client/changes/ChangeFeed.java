@@ -29,9 +29,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys of a range as of one revision, and then every later change exactly once, in revision order, over any number
- * of regions. A transaction is divided only if it is too large for one batch, see {@link
- * ChangeFeedOptions#withFragments}. The consumer sets the pace:
+ * All keys of a range as of one revision, and then every later change exactly once, in revision
+ * order, over any number of regions. A transaction is divided only if it is too large for one
+ * batch, see {@link ChangeFeedOptions#withFragments}. The consumer sets the pace:
  *
  * <pre>{@code
  * try (ChangeFeed feed = ChangeFeed.open(client, ChangeFeedOptions.of("search-index", KeyRange.ALL))) {
@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>After a restart, {@link ChangeFeedOptions#from} continues at the stored checkpoint. The feed holds a GC barrier at
- * the last committed checkpoint, so compaction does not interrupt it. {@link ChangeSinkLoop} stores a feed with retries.
- * Not thread-safe.
+ * <p>After a restart, {@link ChangeFeedOptions#from} continues at the stored checkpoint. The feed
+ * holds a GC barrier at the last committed checkpoint, so compaction does not interrupt it.
+ * {@link ChangeSinkLoop} stores a feed with retries. Not thread-safe.
  */
 public final class ChangeFeed implements ChangeSource {
   /** Updates requested ahead of the consumer. */
@@ -90,8 +90,9 @@ public final class ChangeFeed implements ChangeSource {
   /**
    * Opens a feed. Blocks until PD holds its GC barrier.
    *
-   * @throws java.util.concurrent.CompletionException with a {@link io.quorate.client.placement.PlacementException} of
-   *     code {@code COMPACTED} if the changes after the start are no longer available: a new copy is necessary
+   * @throws java.util.concurrent.CompletionException with a
+   *     {@link io.quorate.client.placement.PlacementException} of code {@code COMPACTED} if the
+   *     changes after the start are no longer available: a new copy is necessary
    */
   public static ChangeFeed open(KvClient client, ChangeFeedOptions options) {
     return new ChangeFeed(client, options);
@@ -106,8 +107,8 @@ public final class ChangeFeed implements ChangeSource {
    * Waits for the next batch.
    *
    * @return empty if there was none in time, for example because the cluster is unavailable
-   * @throws QuorateException if the feed cannot continue: {@link RefusedException} with code {@code COMPACTED} if the
-   *     GC barrier had expired
+   * @throws QuorateException if the feed cannot continue: {@link RefusedException} with code
+   *     {@code COMPACTED} if the GC barrier had expired
    */
   @Override
   public Optional<ChangeBatch> poll(Duration timeout) throws InterruptedException {
@@ -210,8 +211,8 @@ public final class ChangeFeed implements ChangeSource {
   }
 
   /**
-   * Stops the feed. Its GC barrier remains for {@link ChangeFeedOptions#keepHistory}, so that a later feed with the same
-   * name can continue.
+   * Stops the feed. Its GC barrier remains for {@link ChangeFeedOptions#keepHistory}, so that a
+   * later feed with the same name can continue.
    */
   @Override
   public void close() {

@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param range keys
  * @param start where to continue; empty: begin with a copy of the range as of now
  * @param previous whether each change contains the previous version of its key
- * @param keepHistory time for which a feed that is not running can still continue; longer times keep more old versions
- *     on disk; 1 s to 1 day
+ * @param keepHistory time for which a feed that is not running can still continue; longer times
+ *     keep more old versions on disk; 1 s to 1 day
  * @param progressEvery time without changes after which an empty batch reports progress
  * @param fragments whether to divide revisions from 1 MiB of changes on, see {@link #withFragments}
  */
@@ -33,7 +33,9 @@ public record ChangeFeedOptions(
     }
   }
 
-  /** Creates the options of a feed that divides only the revisions that exceed the client's limit. */
+  /**
+   * Creates the options of a feed that divides only the revisions that exceed the client's limit.
+   */
   public ChangeFeedOptions(
       String name,
       KeyRange range,
@@ -74,8 +76,9 @@ public record ChangeFeedOptions(
   }
 
   /**
-   * Delivers a revision with more than 1 MiB of changes in several batches, for consumers with little memory. Otherwise
-   * only revisions above {@link io.quorate.client.watch.WatchLimits#revisionBytes} are divided.
+   * Delivers a revision with more than 1 MiB of changes in several batches, for consumers with
+   * little memory. Otherwise only revisions above
+   * {@link io.quorate.client.watch.WatchLimits#revisionBytes} are divided.
    */
   public ChangeFeedOptions withFragments() {
     return new ChangeFeedOptions(name, range, start, previous, keepHistory, progressEvery, true);

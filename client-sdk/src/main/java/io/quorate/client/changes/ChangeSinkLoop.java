@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Stores the batches of a {@link ChangeFeed} in a {@link ChangeSink}, in order, and continues at the checkpoint of the
- * sink. Failed writes are retried; before that, the sink's checkpoint says whether the write took effect. The feed's
- * history is released only after the sink has stored it. An outage of the cluster is waited out for as long as it keeps
- * that history.
+ * Stores the batches of a {@link ChangeFeed} in a {@link ChangeSink}, in order, and continues at
+ * the checkpoint of the sink. Failed writes are retried; before that, the sink's checkpoint says
+ * whether the write took effect. The feed's history is released only after the sink has stored it.
+ * An outage of the cluster is waited out for as long as it keeps that history.
  *
  * <pre>{@code
  * ChangeFeedOptions feed = ChangeFeedOptions.of("search-index", KeyRange.ALL);
@@ -28,7 +28,10 @@ public final class ChangeSinkLoop {
   private static final Duration POLL = Duration.ofMillis(500);
   private static final long SYNC_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Added to the time for which the loop waits for the cluster, so that a short history survives an election. */
+  /**
+   * Added to the time for which the loop waits for the cluster, so that a short history survives an
+   * election.
+   */
   private static final Duration GRACE = Duration.ofMinutes(1);
 
   /** Time without a failure that ends the outage of a buffered sink with nothing to write. */
@@ -45,7 +48,10 @@ public final class ChangeSinkLoop {
   private volatile long storedNanos = System.nanoTime();
   private final LongAdder copiedKeys = new LongAdder();
 
-  /** Same as {@link #ChangeSinkLoop(KvClient, ChangeFeedOptions, ChangeSink, ChangeSinkOptions, Consumer)}. */
+  /**
+   * Same as {@link #ChangeSinkLoop(KvClient, ChangeFeedOptions, ChangeSink, ChangeSinkOptions,
+   * Consumer)}.
+   */
   public ChangeSinkLoop(
       QuorateClient client,
       ChangeFeedOptions feed,
@@ -107,7 +113,10 @@ public final class ChangeSinkLoop {
     return stored;
   }
 
-  /** Returns the time since the last stored batch. A working feed also stores batches without changes. Thread-safe. */
+  /**
+   * Returns the time since the last stored batch. A working feed also stores batches without
+   * changes. Thread-safe.
+   */
   public Duration sinceStored() {
     return Duration.ofNanos(System.nanoTime() - storedNanos);
   }
@@ -118,10 +127,11 @@ public final class ChangeSinkLoop {
   }
 
   /**
-   * Runs until the copy is complete, if only that was requested, and otherwise until the thread is interrupted.
+   * Runs until the copy is complete, if only that was requested, and otherwise until the thread is
+   * interrupted.
    *
-   * @throws ChangeSinkException if the sink or the cluster failed for too long, if the sink was written by another
-   *     process, or if its next changes are no longer available
+   * @throws ChangeSinkException if the sink or the cluster failed for too long, if the sink was
+   *     written by another process, or if its next changes are no longer available
    * @throws io.quorate.client.QuorateException if the cluster refuses the feed
    */
   public void run() throws InterruptedException {

@@ -5,9 +5,11 @@ import java.time.Duration;
 /**
  * Options of a {@link ChangeSinkLoop}. Start with {@link #DEFAULT} and change what is needed.
  *
- * @param batchKeys number of keys and changes from which on a batch is stored without waiting for more
+ * @param batchKeys number of keys and changes from which on a batch is stored without waiting for
+ *     more
  * @param batchBytes same for the size of keys and values
- * @param linger how long a batch waits for more changes; zero: each batch of the feed is stored alone
+ * @param linger how long a batch waits for more changes; zero: each batch of the feed is stored
+ *     alone
  * @param retryFor how long a failed request to the sink is retried
  * @param copyOnly whether to end when the copy is complete
  */

@@ -5,12 +5,14 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Position in a {@link ChangeFeed}. A feed that starts at a checkpoint continues right after it. Immutable.
+ * Position in a {@link ChangeFeed}. A feed that starts at a checkpoint continues right after it.
+ * Immutable.
  *
- * @param revision revision of the copy, and afterwards the revision up to which all changes were delivered
+ * @param revision revision of the copy, and afterwards the revision up to which all changes were
+ *     delivered
  * @param copyFrom first key that is still missing in the copy; empty once the copy is complete
- * @param nextSub position in the next revision before which all changes were delivered; 0 unless that revision was
- *     divided
+ * @param nextSub position in the next revision before which all changes were delivered; 0 unless
+ *     that revision was divided
  */
 public record Checkpoint(long revision, Optional<Bytes> copyFrom, int nextSub) {
   private static final char SEPARATOR = '/';

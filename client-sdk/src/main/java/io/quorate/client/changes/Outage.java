@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Paces the attempts of a long-running copy while its source or target is unavailable. Not thread-safe. */
+/**
+ * Paces the attempts of a long-running copy while its source or target is unavailable. Not
+ * thread-safe.
+ */
 public final class Outage {
   static final Backoff BACKOFF = new Backoff(100, 10_000);
 

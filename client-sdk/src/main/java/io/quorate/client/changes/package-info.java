@@ -1,4 +1,6 @@
-/** A resumable stream of all changes of a range: first a consistent copy, then every later change. */
+/**
+ * A resumable stream of all changes of a range: first a consistent copy, then every later change.
+ */
 @Api
 @NullMarked
 package io.quorate.client.changes;

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tuples as people read and type them: {@code ("app", 7, 1.5, true, null, 0x00ff, (1, 2))}, and UUIDs without quotes. In a string a
- * backslash precedes a quote or a backslash, and starts the four hexadecimal digits of an invisible character as in Java. Pure.
+ * Tuples as people read and type them: {@code ("app", 7, 1.5, true, null, 0x00ff, (1, 2))}, and
+ * UUIDs without quotes. In a string a backslash precedes a quote or a backslash, and starts the
+ * four hexadecimal digits of an invisible character as in Java. Pure.
  */
 public final class TupleText {
   private static final Pattern WORD = Pattern.compile("[^,()\\s]+");
@@ -34,7 +35,10 @@ public final class TupleText {
     this.text = text;
   }
 
-  /** Returns the text of bytes that are a tuple. Bytes that start with a printable character count as text, not as a tuple. */
+  /**
+   * Returns the text of bytes that are a tuple. Bytes that start with a printable character count
+   * as text, not as a tuple.
+   */
   public static Optional<String> format(Bytes bytes) {
     return tuple(bytes).map(TupleText::write);
   }
@@ -50,7 +54,10 @@ public final class TupleText {
     }
   }
 
-  /** Returns the keys with a prefix. For a tuple that ends with a string these are its subspace, without longer strings. */
+  /**
+   * Returns the keys with a prefix. For a tuple that ends with a string these are its subspace,
+   * without longer strings.
+   */
   public static KeyRange startingWith(Bytes prefix) {
     return tuple(prefix).isPresent() && prefix.unsafeArray()[prefix.length() - 1] == 0
         ? new Subspace(prefix).range()

@@ -12,6 +12,7 @@ import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.route.Route;
 import io.quorate.client.wire.Messages;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RequestLimits;
@@ -79,11 +80,13 @@ final class BulkPut {
       finish();
     }
     for (SortedMap<Bytes, Bytes> chunk : chunks) {
-      var unused = send(chunk).whenComplete((written, failed) -> onResult(chunk, written, failed));
+      Futures.onComplete(send(chunk), (written, failed) -> onResult(chunk, written, failed));
     }
   }
 
-  /** Takes the first keys of one region. If the route is unknown, the request for one key loads it. */
+  /**
+   * Takes the first keys of one region. If the route is unknown, the request for one key loads it.
+   */
   private SortedMap<Bytes, Bytes> takeChunk() {
     Route route = regions.directory().table().find(left.firstKey());
     KeyRange region =

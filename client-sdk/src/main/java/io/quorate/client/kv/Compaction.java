@@ -11,8 +11,8 @@ import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Requests compactions from PD and converts its errors to those of the client. Owned by {@link QuorateClient}.
- * Thread-safe.
+ * Requests compactions from PD and converts its errors to those of the client. Owned by
+ * {@link QuorateClient}. Thread-safe.
  */
 public record Compaction(HistoryClient history) {
   public CompletableFuture<Void> compact(long revision) {

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Chooses how a range is deleted: by one log entry, by a transaction that locks each key, or by locks on ranges if it is too large
- * for both. Owned by {@link QuorateClient}. Thread-safe.
+ * Chooses how a range is deleted: by one log entry, by a transaction that locks each key, or by
+ * locks on ranges if it is too large for both. Owned by {@link QuorateClient}. Thread-safe.
  */
 public record Deletions(
     RegionClient regions, TransactionClient transactions, CallbackPool callbacks) {

@@ -45,7 +45,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Executes each kind of operation over any number of regions, and chooses the thread that completes it. Owned by the client. Thread-safe. */
+/**
+ * Executes each kind of operation over any number of regions, and chooses the thread that completes
+ * it. Owned by the client. Thread-safe.
+ */
 public final class OperationDispatcher {
   private final RegionClient regions;
   private final RegionTxnCalls txnCalls;
@@ -83,7 +86,10 @@ public final class OperationDispatcher {
         : result;
   }
 
-  /** One operation in progress. Its future completes on a callback thread, unless the request has an executor. */
+  /**
+   * One operation in progress. Its future completes on a callback thread, unless the request has an
+   * executor.
+   */
   private final class Execution {
     private final RequestOptions request;
     private final AnswerMemory memory;
@@ -157,7 +163,9 @@ public final class OperationDispatcher {
       });
     }
 
-    /** The get resolves the lock of a committed transaction, which the second request would ignore. */
+    /**
+     * The get resolves the lock of a committed transaction, which the second request would ignore.
+     */
     private CompletableFuture<Optional<Duration>> timeToLive(Bytes key) {
       if (key.isEmpty()) {
         return keyMissing();

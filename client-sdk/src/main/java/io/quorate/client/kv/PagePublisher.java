@@ -4,6 +4,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.RangeResult;
 import io.quorate.client.call.CallResults;
+import io.quorate.concurrent.Futures;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the keys of a range as a reactive stream. The next page is fetched when the subscriber has consumed the
- * previous one, so a slow subscriber holds one page in memory. Each subscriber starts its own read. Signals arrive one
- * at a time on the client's callback threads.
+ * Publishes the keys of a range as a reactive stream. The next page is fetched when the subscriber
+ * has consumed the previous one, so a slow subscriber holds one page in memory. Each subscriber
+ * starts its own read. Signals arrive one at a time on the client's callback threads.
  */
 public final class PagePublisher implements Flow.Publisher<KeyValue> {
   private final Supplier<Pages> pages;
@@ -116,7 +117,7 @@ public final class PagePublisher implements Flow.Publisher<KeyValue> {
 
     private void fetch() {
       fetching = true;
-      var unused = reader.next().whenComplete((fetched, failed) -> {
+      Futures.onComplete(reader.next(), (fetched, failed) -> {
         if (failed != null) {
           failure = CallResults.unwrap(failed);
         } else if (fetched.isEmpty()) {

@@ -10,8 +10,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Merges the results of several regions for parts of one range into one result, as if a single region had returned it.
- * Pure.
+ * Merges the results of several regions for parts of one range into one result, as if a single
+ * region had returned it. Pure.
  */
 public final class RangeMerge {
   private RangeMerge() {}
@@ -19,7 +19,8 @@ public final class RangeMerge {
   /**
    * Merges, sorts and truncates the result.
    *
-   * @param parts in key order; each is sorted as requested, and contains at least the keys up to the limit
+   * @param parts in key order; each is sorted as requested, and contains at least the keys up to
+   *     the limit
    */
   static RangeResult merge(long revision, List<RangeResult> parts, RangeOptions options) {
     List<KeyValue> all = new ArrayList<>();

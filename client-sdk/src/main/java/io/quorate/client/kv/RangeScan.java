@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
- * Reads one range over all its regions at one revision. Created for one request. Parts are read in parallel; all other
- * steps run one after the other on I/O threads.
+ * Reads one range over all its regions at one revision. Created for one request. Parts are read in
+ * parallel; all other steps run one after the other on I/O threads.
  */
 /*
  * For one region, the region itself chooses the revision, unless a follower in this process can confirm the read. For several regions, the revision is requested from PD after
@@ -87,7 +87,8 @@ public final class RangeScan {
   }
 
   /**
-   * Runs the scan. The future fails with {@link QuorateException}, possibly wrapped in a {@code CompletionException}.
+   * Runs the scan. The future fails with {@link QuorateException}, possibly wrapped in a
+   * {@code CompletionException}.
    */
   public CompletableFuture<RangeResult> run() {
     return regions
@@ -128,7 +129,8 @@ public final class RangeScan {
   }
 
   /**
-   * Returns the revision for all parts: PD's newest one, or for stale reads the lowest one that the replicas can serve.
+   * Returns the revision for all parts: PD's newest one, or for stale reads the lowest one that the
+   * replicas can serve.
    */
   private CompletableFuture<Long> revision(List<Piece> pieces, RangeOptions how) {
     // An empty range has no region whose replica could return a revision.
@@ -294,7 +296,9 @@ public final class RangeScan {
         /* direct= */ true);
   }
 
-  /** Runs n steps, a limited number at the same time. Returns the results in the order of the steps. */
+  /**
+   * Runs n steps, a limited number at the same time. Returns the results in the order of the steps.
+   */
   private CompletableFuture<List<RangeResult>> each(
       int n, IntFunction<CompletableFuture<RangeResult>> step) {
     RangeResult[] results = new RangeResult[n];
@@ -312,7 +316,7 @@ public final class RangeScan {
         if (i >= n || all.isDone()) {
           return;
         }
-        var unused = step.apply(i).whenComplete((result, failure) -> {
+        Futures.onComplete(step.apply(i), (result, failure) -> {
           if (failure != null) {
             all.completeExceptionally(failure);
             return;

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until all stores have removed compacted versions, by polling PD. Created for one request. Its steps run on I/O
- * threads.
+ * Waits until all stores have removed compacted versions, by polling PD. Created for one request.
+ * Its steps run on I/O threads.
  */
 public final class RemovalWait {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes versions with their original revisions, over any number of regions. Owned by {@link QuorateClient}.
- * Thread-safe.
+ * Writes versions with their original revisions, over any number of regions. Owned by
+ * {@link QuorateClient}. Thread-safe.
  */
 public record Restoring(RegionClient regions) {
   /** Restores keys, which must be in key order. Idempotent. */

@@ -12,7 +12,9 @@ public final class SmallBatches {
 
   private SmallBatches() {}
 
-  /** Returns consecutive parts, none of them empty. Only a part with one key may exceed the limits. */
+  /**
+   * Returns consecutive parts, none of them empty. Only a part with one key may exceed the limits.
+   */
   public static <T> List<List<T>> of(List<T> batch, ToLongFunction<T> size) {
     return Batcher.divide(batch, MAX_KEYS, MAX_BYTES, size);
   }

@@ -8,7 +8,9 @@ import java.util.function.Function;
 final class FutureChain {
   private FutureChain() {}
 
-  /** Runs one function on success and the other on failure. A failure of their results is passed on. */
+  /**
+   * Runs one function on success and the other on failure. A failure of their results is passed on.
+   */
   static <A, B> CompletableFuture<B> of(
       CompletableFuture<A> first,
       Function<A, CompletableFuture<B>> success,

@@ -9,9 +9,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which leases need a keep-alive, and until when each lease is known to live. That time is counted from when a
- * keep-alive was sent, not from when its response arrived. Pure. Not thread-safe. Times are nanoseconds of one
- * monotonic clock.
+ * Tracks which leases need a keep-alive, and until when each lease is known to live. That time is
+ * counted from when a keep-alive was sent, not from when its response arrived. Pure. Not
+ * thread-safe. Times are nanoseconds of one monotonic clock.
  */
 final class KeepAliveTracker {
   private static final long SECOND = 1_000_000_000L;

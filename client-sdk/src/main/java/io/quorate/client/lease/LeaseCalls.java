@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to regions for the classes of this package. Implemented by the client that owns them. Thread-safe,
- * never blocks.
+ * Sends requests to regions for the classes of this package. Implemented by the client that owns
+ * them. Thread-safe, never blocks.
  *
  * @hidden
  */
@@ -50,8 +50,8 @@ public interface LeaseCalls {
   CompletableFuture<List<KeyRange>> parts(KeyRange range, Duration timeout);
 
   /**
-   * Returns an object that identifies the region of the key, by the current routes. It is equal for keys of the same
-   * region.
+   * Returns an object that identifies the region of the key, by the current routes. It is equal for
+   * keys of the same region.
    */
   Object regionOf(Bytes key);
 

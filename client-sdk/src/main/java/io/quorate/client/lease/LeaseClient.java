@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants, renews and revokes leases. Keys under a lease are deleted when it expires or is revoked. They can be in any
- * regions. Thread-safe. Futures complete on the client's callback threads.
+ * Grants, renews and revokes leases. Keys under a lease are deleted when it expires or is revoked.
+ * They can be in any regions. Thread-safe. Futures complete on the client's callback threads.
  */
 @Api
 public final class LeaseClient {
@@ -73,9 +73,9 @@ public final class LeaseClient {
   /**
    * Grants a lease with a generated id.
    *
-   * @param ttlSeconds the lease lives at least this long after its grant and after each acknowledged keep-alive; values
-   *     below the stores' minimum (2 by default) are raised to it; values above 9,000,000,000 are refused as {@code
-   *     LEASE_TTL_TOO_LARGE}
+   * @param ttlSeconds the lease lives at least this long after its grant and after each
+   *     acknowledged keep-alive; values below the stores' minimum (2 by default) are raised to it;
+   *     values above 9,000,000,000 are refused as {@code LEASE_TTL_TOO_LARGE}
    */
   public CompletableFuture<Lease> grant(long ttlSeconds) {
     return publish(draw(ttlSeconds, 1));
@@ -122,15 +122,18 @@ public final class LeaseClient {
   }
 
   /**
-   * Revokes a lease. All its keys are deleted when the future completes. An unknown lease is refused as {@code
-   * LEASE_NOT_FOUND}.
+   * Revokes a lease. All its keys are deleted when the future completes. An unknown lease is
+   * refused as {@code LEASE_NOT_FOUND}.
    */
   public CompletableFuture<Void> revoke(long id) {
     long deadline = System.nanoTime() + calls.timeout().toNanos();
     return publish(revoke(id, deadline, false));
   }
 
-  /** Retries an unknown outcome, since a revocation is idempotent. After a first attempt, "not found" means success. */
+  /**
+   * Retries an unknown outcome, since a revocation is idempotent. After a first attempt, "not
+   * found" means success.
+   */
   private CompletableFuture<Void> revoke(long id, long deadline, boolean again) {
     LeaseRevokeRequest body = LeaseRevokeRequest.newBuilder().setId(id).build();
     long left = Math.max(1, deadline - System.nanoTime());
@@ -153,8 +156,8 @@ public final class LeaseClient {
   }
 
   /**
-   * Returns the remaining time to live of a lease, and its keys if requested. For an unknown lease, the time to live is
-   * -1.
+   * Returns the remaining time to live of a lease, and its keys if requested. For an unknown lease,
+   * the time to live is -1.
    */
   public CompletableFuture<LeaseStatus> timeToLive(long id, boolean keys) {
     return publish(lookUp(id)
@@ -163,7 +166,10 @@ public final class LeaseClient {
             : CompletableFuture.completedFuture(status(id, found, List.of()))));
   }
 
-  /** Returns the keys of a lease within the given ranges, which must not overlap. An unknown lease has none. */
+  /**
+   * Returns the keys of a lease within the given ranges, which must not overlap. An unknown lease
+   * has none.
+   */
   public CompletableFuture<List<Bytes>> keysWithin(long id, List<KeyRange> ranges) {
     return publish(lookUp(id).thenCompose(found -> keys(id, found, ranges)));
   }
@@ -207,7 +213,9 @@ public final class LeaseClient {
         .thenApply(keys -> keys.stream().map(view::remove).toList());
   }
 
-  /** Returns the parts of the ranges in which the lease may have keys, with this client's prefix. */
+  /**
+   * Returns the parts of the ranges in which the lease may have keys, with this client's prefix.
+   */
   private List<KeyRange> registered(LeaseTimeToLiveResponse found, List<KeyRange> ranges) {
     KeyPrefix view = new KeyPrefix(prefix);
     return found.getRangesList().stream()
@@ -330,8 +338,8 @@ public final class LeaseClient {
   }
 
   /**
-   * Keeps a lease for a time above its time to live, without further keep-alives. The hold ends with the next keep-alive
-   * of any client, or with {@link #release}.
+   * Keeps a lease for a time above its time to live, without further keep-alives. The hold ends
+   * with the next keep-alive of any client, or with {@link #release}.
    *
    * @param time in whole seconds
    * @return whether the lease exists
@@ -343,7 +351,8 @@ public final class LeaseClient {
   /**
    * Ends the hold of a lease. Does not change a lease that is not held any more.
    *
-   * @param left time until it expires without a keep-alive, in whole seconds, at least one and at most its time to live
+   * @param left time until it expires without a keep-alive, in whole seconds, at least one and at
+   *     most its time to live
    * @return whether the lease exists
    */
   public CompletableFuture<Boolean> release(long id, Duration left) {
@@ -377,10 +386,11 @@ public final class LeaseClient {
   }
 
   /**
-   * Keeps a lease alive until its session or the client is closed. Keep-alives of many leases share one message.
+   * Keeps a lease alive until its session or the client is closed. Keep-alives of many leases share
+   * one message.
    *
-   * @return completes with a session after the first acknowledged keep-alive; fails with {@code LEASE_NOT_FOUND} if the
-   *     lease does not exist
+   * @return completes with a session after the first acknowledged keep-alive; fails with
+   *     {@code LEASE_NOT_FOUND} if the lease does not exist
    */
   public CompletableFuture<Session> keepAlive(long id) {
     long sentAt = System.nanoTime();
@@ -400,7 +410,9 @@ public final class LeaseClient {
             new Session(this, lease, keeper.keep(lease.id(), lease.ttlSeconds(), sentAt))));
   }
 
-  /** Stops all keep-alives and notifies the sessions. Called by the client that owns this object. */
+  /**
+   * Stops all keep-alives and notifies the sessions. Called by the client that owns this object.
+   */
   public void close() {
     keeper.close();
   }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the keys of an ended lease over several regions at one revision. Owned by {@link LeasePeers}. Thread-safe.
+ * Deletes the keys of an ended lease over several regions at one revision. Owned by
+ * {@link LeasePeers}. Thread-safe.
  *
  * @param leases finds the keys
  * @param transactions deletes the keys
@@ -25,8 +26,8 @@ record LeaseDeletion(LeaseClient leases, TransactionClient transactions) {
   private static final RangeOptions HEAD = RangeOptions.DEFAULT.withKeysOnly().withoutCount();
 
   /**
-   * Returns the number of deleted keys; 0 if the transaction failed. The caller then deletes the keys one region after
-   * the other.
+   * Returns the number of deleted keys; 0 if the transaction failed. The caller then deletes the
+   * keys one region after the other.
    */
   CompletableFuture<Long> run(long lease, List<KeyRange> ranges, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -1,6 +1,7 @@
 package io.quorate.client.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -19,8 +20,9 @@ import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the keep-alives of a client's leases, with one message per region. The future of each lease completes with the
- * reason when its keep-alives end. Owned by the client's {@link LeaseClient}. Thread-safe.
+ * Sends the keep-alives of a client's leases, with one message per region. The future of each lease
+ * completes with the reason when its keep-alives end. Owned by the client's {@link LeaseClient}.
+ * Thread-safe.
  */
 final class LeaseKeeper {
   private static final long TICK_MILLIS = 50;
@@ -74,7 +76,8 @@ final class LeaseKeeper {
   }
 
   /**
-   * Returns the nanoseconds for which the lease is still known to live; 0 if it is not kept alive or may have expired.
+   * Returns the nanoseconds for which the lease is still known to live; 0 if it is not kept alive
+   * or may have expired.
    */
   synchronized long provenNanos(long id) {
     Long until = keepAlives.provenUntil(id);
@@ -123,16 +126,18 @@ final class LeaseKeeper {
         timeout = until == null ? timeout : Math.min(timeout, (until - sentAt) / 2);
       }
     }
-    var unused = calls
-        .call(keepAliveRequest(ids, 0), Duration.ofNanos(Math.max(MIN_TIMEOUT.toNanos(), timeout)))
-        .whenComplete((response, failure) ->
+    Futures.onComplete(
+        calls.call(
+            keepAliveRequest(ids, 0), Duration.ofNanos(Math.max(MIN_TIMEOUT.toNanos(), timeout))),
+        (response, failure) ->
             onResponse(ids, response == null ? null : response.getTtlsList(), sentAt));
   }
 
   /**
    * Builds a keep-alive request.
    *
-   * @param remaining seconds to hold the leases, or until leases that are held expire; 0 renews the leases
+   * @param remaining seconds to hold the leases, or until leases that are held expire; 0 renews the
+   *     leases
    */
   static LeaseCalls.Ask<LeaseKeepAliveResponse> keepAliveRequest(List<Long> ids, long remaining) {
     LeaseKeepAliveRequest body = LeaseKeepAliveRequest.newBuilder()

@@ -4,7 +4,10 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.nio.ByteBuffer;
 
-/** Maps lease ids to keys, which determine their owner regions: eight bytes, most significant first. Stateless. */
+/**
+ * Maps lease ids to keys, which determine their owner regions: eight bytes, most significant first.
+ * Stateless.
+ */
 final class LeaseKeys {
   /** The range of all leases. */
   static final KeyRange ALL = KeyRange.ALL;

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads all leases, or the keys of one, a page at a time, for a caller that must bound its memory. Each call must follow the end of the
- * one before. Futures complete on I/O threads.
+ * Reads all leases, or the keys of one, a page at a time, for a caller that must bound its memory.
+ * Each call must follow the end of the one before. Futures complete on I/O threads.
  *
  * @hidden
  */
@@ -60,7 +60,10 @@ public final class LeasePages<T> {
                 part -> client.keyPage(id, part))));
   }
 
-  /** Returns the search for the checks of permissions. Its futures complete on the client's callback threads. */
+  /**
+   * Returns the search for the checks of permissions. Its futures complete on the client's callback
+   * threads.
+   */
   public static LeaseAccess.KeyFinder keyFinder(LeaseClient client) {
     return client::hasKeyWithin;
   }

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the lease requests between stores. Stores use the ordinary client for them. Both requests are idempotent.
- * Thread-safe. Futures may complete on I/O threads.
+ * Sends the lease requests between stores. Stores use the ordinary client for them. Both requests
+ * are idempotent. Thread-safe. Futures may complete on I/O threads.
  *
  * @hidden
  */
@@ -48,8 +48,8 @@ public final class LeasePeers {
   public record Registered(long grantRevision, long homeRevision, KeyRange range) {}
 
   /**
-   * Records in the lease owner region that keys of a range may be put under the lease. Returns an empty result if the
-   * lease does not exist.
+   * Records in the lease owner region that keys of a range may be put under the lease. Returns an
+   * empty result if the lease does not exist.
    */
   public CompletableFuture<Optional<Registered>> register(
       long lease, KeyRange range, Duration timeout) {
@@ -87,11 +87,13 @@ public final class LeasePeers {
   }
 
   /**
-   * Deletes the keys of a lease that is being revoked, in all given ranges. All regions first stop to accept puts under the lease.
-   * If the keys fit into one transaction, they are deleted at one revision, otherwise one region after the other.
+   * Deletes the keys of a lease that is being revoked, in all given ranges. All regions first stop
+   * to accept puts under the lease. If the keys fit into one transaction, they are deleted at one
+   * revision, otherwise one region after the other.
    *
    * @param timeout of each request
-   * @return number of deleted keys; every region of the ranges then has a record that the lease has ended
+   * @return number of deleted keys; every region of the ranges then has a record that the lease has
+   *     ended
    */
   public CompletableFuture<Long> revoke(
       long lease, long grantRevision, List<KeyRange> ranges, Duration timeout) {
@@ -150,8 +152,8 @@ public final class LeasePeers {
   private record Step(long lease, long grantRevision, Duration timeout, boolean keepKeys) {}
 
   /**
-   * Processes one region after the other. Each response contains the end of its region, so no key is skipped when
-   * regions are split or merged meanwhile.
+   * Processes one region after the other. Each response contains the end of its region, so no key
+   * is skipped when regions are split or merged meanwhile.
    *
    * @param span range that must be in one region; null for any number of them
    */

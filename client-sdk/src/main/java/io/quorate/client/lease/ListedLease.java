@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 /**
  * A lease in a list of all leases.
  *
- * @param deadlineMillis expiry on the client's monotonic clock, late by the time that the response took
- *
+ * @param deadlineMillis expiry on the client's monotonic clock, late by the time that the response
+ *     took
  * @hidden
  */
 @Internal

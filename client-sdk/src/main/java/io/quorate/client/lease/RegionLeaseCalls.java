@@ -23,7 +23,6 @@ import java.util.concurrent.ScheduledExecutorService;
  * @param timers runs short scheduled tasks
  * @param callbacks runs the user's callbacks
  * @param timeout of a request that sets none
- *
  * @hidden
  */
 @Internal

@@ -1,6 +1,7 @@
 package io.quorate.client.lease;
 
 import io.quorate.api.Api;
+import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -9,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A lease that is kept alive until the session is closed. Code that depends on the session must watch {@link #lost}:
- * after it completes, the keys under the lease may be deleted. Thread-safe.
+ * A lease that is kept alive until the session is closed. Code that depends on the session must
+ * watch {@link #lost}: after it completes, the keys under the lease may be deleted. Thread-safe.
  */
 @Api
 public final class Session implements AutoCloseable {
@@ -20,7 +21,10 @@ public final class Session implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Set<Reliance> registrations = ConcurrentHashMap.newKeySet();
 
-  /** A registered callback for the loss of the session. It is called once, unless it is closed before. Thread-safe. */
+  /**
+   * A registered callback for the loss of the session. It is called once, unless it is closed
+   * before. Thread-safe.
+   */
   public final class Reliance implements AutoCloseable {
     private final Consumer<LeaseLoss> listener;
 
@@ -44,7 +48,8 @@ public final class Session implements AutoCloseable {
     this.client = client;
     this.lease = lease;
     this.lost = lost;
-    var unused = lost.thenAccept(why -> registrations.forEach(each -> each.notifyListeners(why)));
+    Futures.ignore(
+        lost.thenAccept(why -> registrations.forEach(each -> each.notifyListeners(why))));
   }
 
   public Lease lease() {
@@ -57,8 +62,8 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes when the lease has ended, may have expired, or the session is closed. It never
-   * fails.
+   * Returns a future that completes when the lease has ended, may have expired, or the session is
+   * closed. It never fails.
    */
   public CompletableFuture<LeaseLoss> lost() {
     return lost.copy();
@@ -68,7 +73,10 @@ public final class Session implements AutoCloseable {
     return lost.isDone();
   }
 
-  /** Registers a callback for the loss of the session. Unlike a dependent of {@link #lost}, it can be removed. */
+  /**
+   * Registers a callback for the loss of the session. Unlike a dependent of {@link #lost}, it can
+   * be removed.
+   */
   public Reliance relied(Consumer<LeaseLoss> listener) {
     Reliance registration = new Reliance(listener);
     registrations.add(registration);
@@ -83,7 +91,9 @@ public final class Session implements AutoCloseable {
     return Duration.ofNanos(client.keeper().provenNanos(lease.id()));
   }
 
-  /** Stops the keep-alives and revokes the lease. Its keys are deleted when the future completes. */
+  /**
+   * Stops the keep-alives and revokes the lease. Its keys are deleted when the future completes.
+   */
   public CompletableFuture<Void> end() {
     closed.set(true);
     client.keeper().stop(lease.id(), LeaseLoss.CLOSED);

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A channel to an etcd cluster. Uses one member until a call to it fails as unavailable, and then the next one. Does not
- * repeat calls. Thread-safe.
+ * A channel to an etcd cluster. Uses one member until a call to it fails as unavailable, and then
+ * the next one. Does not repeat calls. Thread-safe.
  */
 public class EtcdChannel extends Channel implements AutoCloseable {
   /** etcd closes connections with probes more often than every five seconds. */

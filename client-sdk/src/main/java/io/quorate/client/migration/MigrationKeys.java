@@ -4,8 +4,8 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 
 /**
- * Keys of the new cluster through which a migration and its forwarding gateways agree when the old cluster stops to
- * take writes.
+ * Keys of the new cluster through which a migration and its forwarding gateways agree when the old
+ * cluster stops to take writes.
  */
 /*
  * The migration creates PAUSE under a lease that is never renewed. Each gateway then holds all calls, waits for those in progress at the old
@@ -48,7 +48,10 @@ public final class MigrationKeys {
     return KeyRange.prefix(GATEWAYS);
   }
 
-  /** Returns the key of a gateway. Its value is the revision of the last {@link #PAUSE} that it respects. */
+  /**
+   * Returns the key of a gateway. Its value is the revision of the last {@link #PAUSE} that it
+   * respects.
+   */
   public static Bytes gateway(String address) {
     return GATEWAYS.concat(Bytes.utf8(address));
   }

@@ -35,8 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends administrative requests to PD: placement changes, and explanations of what PD plans. Belongs to a {@link
- * PlacementClient}, uses its leader and is closed with it. Thread-safe.
+ * Sends administrative requests to PD: placement changes, and explanations of what PD plans.
+ * Belongs to a {@link PlacementClient}, uses its leader and is closed with it. Thread-safe.
  */
 @Api
 public final class AdminClient {

@@ -36,8 +36,8 @@ public final class AuthClient {
   public record Token(String text, Duration ttl) {}
 
   /**
-   * Returns a token. Fails with code {@code INVALID} and etcd's message if the password is wrong or authentication is
-   * not enabled.
+   * Returns a token. Fails with code {@code INVALID} and etcd's message if the password is wrong or
+   * authentication is not enabled.
    */
   public CompletableFuture<Token> logIn(String name, String password) {
     return logIn(name, password, "");
@@ -68,8 +68,8 @@ public final class AuthClient {
   }
 
   /**
-   * Executes a call of etcd's Auth service. Fails with code {@code INVALID} and etcd's message if it is refused. A
-   * nonce identifies retries.
+   * Executes a call of etcd's Auth service. Fails with code {@code INVALID} and etcd's message if
+   * it is refused. A nonce identifies retries.
    *
    * @param call contains one call
    */
@@ -99,8 +99,9 @@ public final class AuthClient {
   }
 
   /**
-   * Returns all users and roles with the password hashes, for a backup. Needs the role root. A placement driver of an
-   * older version only reports whether authentication is enabled: the result then has no users and roles.
+   * Returns all users and roles with the password hashes, for a backup. Needs the role root. A
+   * placement driver of an older version only reports whether authentication is enabled: the result
+   * then has no users and roles.
    */
   public CompletableFuture<AuthImage> export() {
     AdministerRequest export = AdministerRequest.newBuilder()

@@ -5,6 +5,7 @@ import io.quorate.api.Internal;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.AuthLease;
 import io.quorate.auth.PermissionChecker;
+import io.quorate.concurrent.Futures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -12,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of users and roles for permission checks in a process of the cluster. It is renewed before {@link
- * AuthLease#VALID} has passed, so that acknowledged changes apply here, too. Owned by the process. Thread-safe. Futures
- * complete on the placement client's loop.
+ * A copy of users and roles for permission checks in a process of the cluster. It is renewed before
+ * {@link AuthLease#VALID} has passed, so that acknowledged changes apply here, too. Owned by the
+ * process. Thread-safe. Futures complete on the placement client's loop.
  *
  * @hidden
  */
@@ -64,12 +65,15 @@ public final class AuthView {
       return Optional.empty();
     }
     if (age > AuthLease.VALID.toNanos() / 2) {
-      var unused = renew(placement.oracle()::currentWithNextMessage);
+      Futures.ignore(renew(placement.oracle()::currentWithNextMessage));
     }
     return Optional.of(now.permissionChecker());
   }
 
-  /** Returns rules that are valid for every request that arrived before this call. Fails if PD does not respond. */
+  /**
+   * Returns rules that are valid for every request that arrived before this call. Fails if PD does
+   * not respond.
+   */
   public CompletableFuture<PermissionChecker> fresh() {
     return renew(placement.oracle()::current);
   }

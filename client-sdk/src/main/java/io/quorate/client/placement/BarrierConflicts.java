@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps copies out of a cluster apart from copies into it. A restore and a migration write keys at past revisions, which a feed or
- * a backup would miss. All of them hold a GC barrier, whose name tells their kind. Pure.
+ * Keeps copies out of a cluster apart from copies into it. A restore and a migration write keys at
+ * past revisions, which a feed or a backup would miss. All of them hold a GC barrier, whose name
+ * tells their kind. Pure.
  *
  * @hidden
  */

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a GC barrier and renews it on a thread of its own, so that history from its revision on remains readable.
- * Thread-safe.
+ * Holds a GC barrier and renews it on a thread of its own, so that history from its revision on
+ * remains readable. Thread-safe.
  *
  * @hidden
  */
@@ -39,7 +39,9 @@ public final class BarrierKeeper implements AutoCloseable {
   private volatile Held held;
   private volatile @Nullable String lost;
 
-  /** Earlier barriers that are still to be released. Only used by the thread, and before it starts. */
+  /**
+   * Earlier barriers that are still to be released. Only used by the thread, and before it starts.
+   */
   private final ArrayDeque<String> replaced = new ArrayDeque<>();
 
   /** A borrowed barrier belongs to another name: it is renewed, and never released. */
@@ -57,15 +59,17 @@ public final class BarrierKeeper implements AutoCloseable {
   }
 
   /**
-   * Holds a barrier, and releases those that an earlier owner with the same name left behind. Blocks on requests to PD.
+   * Holds a barrier, and releases those that an earlier owner with the same name left behind.
+   * Blocks on requests to PD.
    *
-   * @param name unique among the owners of barriers. A name {@code BASE#ID} whose revision is compacted continues
-   *     under a barrier of the same base, which an earlier process may have held with another id or none
+   * @param name unique among the owners of barriers. A name {@code BASE#ID} whose revision is
+   *     compacted continues under a barrier of the same base, which an earlier process may have
+   *     held with another id or none
    * @param owner description for operators
    * @param revision 0: the newest
    * @param ttl time after which the barrier expires if this process ends without closing it
-   * @throws CompletionException with a {@link PlacementException} of code {@code COMPACTED} if the revision is no
-   *     longer readable
+   * @throws CompletionException with a {@link PlacementException} of code {@code COMPACTED} if the
+   *     revision is no longer readable
    */
   public static BarrierKeeper hold(
       HistoryClient history, String name, String owner, long revision, Duration ttl) {
@@ -75,7 +79,10 @@ public final class BarrierKeeper implements AutoCloseable {
     return keeper;
   }
 
-  /** Continues with the barrier of an earlier owner if it protects the revision, and otherwise creates one. */
+  /**
+   * Continues with the barrier of an earlier owner if it protects the revision, and otherwise
+   * creates one.
+   */
   private Held first(long revision) {
     ShowHistoryResponse shown = history.show().join();
     List<HeldBarrier> earlier = shown.getBarriersList().stream()
@@ -123,7 +130,10 @@ public final class BarrierKeeper implements AutoCloseable {
     return new Held(each, history.hold(each, owner, revision, ttl).join(), false);
   }
 
-  /** Runs after the barrier was created, so that of two conflicting owners at least one sees the other. */
+  /**
+   * Runs after the barrier was created, so that of two conflicting owners at least one sees the
+   * other.
+   */
   private void requireNoConflict() {
     List<HeldBarrier> all = history.show().join().getBarriersList();
     Optional<String> conflict = BarrierConflicts.of(name, all);
@@ -173,7 +183,10 @@ public final class BarrierKeeper implements AutoCloseable {
     }
   }
 
-  /** Replaces the barrier by a later one. PD creates none below the compacted revision: then the earlier one remains. */
+  /**
+   * Replaces the barrier by a later one. PD creates none below the compacted revision: then the
+   * earlier one remains.
+   */
   private void move() {
     Held before = held;
     if (wanted > before.revision()) {

@@ -11,9 +11,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a store's heartbeats to the PD leader. PD responds to each of them. Without responses the stream searches for
- * the leader again, since this PD may hang while another one leads. Owned by the store. Sending is thread-safe. The
- * listener is called on the placement client's loop.
+ * Sends a store's heartbeats to the PD leader. PD responds to each of them. Without responses the
+ * stream searches for the leader again, since this PD may hang while another one leads. Owned by
+ * the store. Sending is thread-safe. The listener is called on the placement client's loop.
  *
  * @hidden
  */
@@ -91,8 +91,8 @@ public final class HeartbeatStream implements AutoCloseable {
   }
 
   /**
-   * Sends a heartbeat and sets its envelope. If no stream is open, the heartbeat is dropped, and {@link
-   * HeartbeatListener#opened} will request a full one.
+   * Sends a heartbeat and sets its envelope. If no stream is open, the heartbeat is dropped, and
+   * {@link HeartbeatListener#opened} will request a full one.
    */
   public void send(HeartbeatRequest.Builder heartbeat) {
     loop.execute(() -> {

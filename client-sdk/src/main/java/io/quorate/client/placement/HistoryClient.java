@@ -17,8 +17,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests about compaction, GC barriers and revisions to PD. Belongs to a {@link PlacementClient}, uses its
- * leader and is closed with it. Thread-safe. Futures fail with {@link PlacementException}.
+ * Sends requests about compaction, GC barriers and revisions to PD. Belongs to a
+ * {@link PlacementClient}, uses its leader and is closed with it. Thread-safe. Futures fail with
+ * {@link PlacementException}.
  */
 @Api
 public final class HistoryClient {
@@ -29,10 +30,11 @@ public final class HistoryClient {
   }
 
   /**
-   * Compacts the history. After the response, every store refuses reads and watches below the revision.
+   * Compacts the history. After the response, every store refuses reads and watches below the
+   * revision.
    *
-   * @return fails with code {@code COMPACTED} if the revision is not above the compacted one, and {@code
-   *     FUTURE_REVISION} if it has not been assigned yet
+   * @return fails with code {@code COMPACTED} if the revision is not above the compacted one, and
+   *     {@code FUTURE_REVISION} if it has not been assigned yet
    */
   public CompletableFuture<Long> compact(long revision) {
     long nonce = new SecureRandom().nextLong() | 1;
@@ -55,7 +57,8 @@ public final class HistoryClient {
    * @param owner description for operators
    * @param revision 0: the newest
    * @param ttl time until the barrier expires unless it is renewed, 1 s to 1 day
-   * @return the revision of the barrier; fails with code {@code COMPACTED} if it is no longer readable
+   * @return the revision of the barrier; fails with code {@code COMPACTED} if it is no longer
+   *     readable
    */
   public CompletableFuture<Long> hold(String name, String owner, long revision, Duration ttl) {
     return leaderCaller
@@ -72,7 +75,9 @@ public final class HistoryClient {
         .thenApply(BarrierResponse::getRevision);
   }
 
-  /** Renews a barrier for its whole time to live. Fails with code {@code STALE} if it has expired. */
+  /**
+   * Renews a barrier for its whole time to live. Fails with code {@code STALE} if it has expired.
+   */
   public CompletableFuture<Long> renew(String name) {
     return leaderCaller
         .request(
@@ -106,7 +111,10 @@ public final class HistoryClient {
         ShowHistoryResponse::getError);
   }
 
-  /** Same as {@link #show}, with the times of all revisions by monotonic clocks. Stores use them for times to live. */
+  /**
+   * Same as {@link #show}, with the times of all revisions by monotonic clocks. Stores use them for
+   * times to live.
+   */
   public CompletableFuture<ShowHistoryResponse> showElapsed() {
     return leaderCaller.request(
         HistoryServiceGrpc.getShowHistoryMethod(),

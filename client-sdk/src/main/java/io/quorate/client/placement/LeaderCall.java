@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.client.retry.Backoff;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.concurrent.Futures;
 import io.quorate.proto.PlacementError;
 import java.util.Optional;
 import java.util.Set;
@@ -16,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One request to the PD leader, retried until it succeeds or its deadline has passed. All PD requests are safe to
- * retry. Owned by {@link PlacementClient} and confined to its loop.
+ * One request to the PD leader, retried until it succeeds or its deadline has passed. All PD
+ * requests are safe to retry. Owned by {@link PlacementClient} and confined to its loop.
  */
 final class LeaderCall<Q, A> {
   private final LeaderFinder finder;
@@ -89,9 +90,9 @@ final class LeaderCall<Q, A> {
     if (result.isDone()) {
       return;
     }
-    var unused = finder
-        .leader()
-        .whenComplete((leader, failure) -> guarded(() -> {
+    Futures.onComplete(
+        finder.leader(),
+        (leader, failure) -> guarded(() -> {
           if (failure instanceof PlacementException known
               && known.code() == PlacementError.Code.WRONG_CLUSTER) {
             fail(known);
@@ -111,9 +112,10 @@ final class LeaderCall<Q, A> {
     }
     long timeout = config.timeoutNanos(failures);
     boolean namesCluster = finder.identity().clusterId() != 0;
-    var unused = Unary.call(
-            finder.channel(leader), method, request.get(), Math.min(remaining, timeout), trace)
-        .whenComplete((response, failure) -> guarded(() -> {
+    Futures.onComplete(
+        Unary.call(
+            finder.channel(leader), method, request.get(), Math.min(remaining, timeout), trace),
+        (response, failure) -> guarded(() -> {
           if (failure != null) {
             Status status = Status.fromThrowable(failure);
             Optional<AuthError> denied = AuthError.of(String.valueOf(status.getDescription()))
@@ -175,7 +177,7 @@ final class LeaderCall<Q, A> {
               + config.requestTimeout().toMillis() + " ms; last: " + lastFailure,
           outcomeUnknown));
     } else if (!result.isDone()) {
-      var unused = loop.schedule(() -> guarded(this::attempt), pause, TimeUnit.MILLISECONDS);
+      Futures.schedule(loop, () -> guarded(this::attempt), pause, TimeUnit.MILLISECONDS);
     }
   }
 }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the members of the PD group and finds their leader. Owned by {@link PlacementClient}. Confined to its loop,
- * except for {@link #identity} and {@link #knownMembers}.
+ * Tracks the members of the PD group and finds their leader. Owned by {@link PlacementClient}.
+ * Confined to its loop, except for {@link #identity} and {@link #knownMembers}.
  */
 final class LeaderFinder {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFinder.class);
@@ -42,7 +42,10 @@ final class LeaderFinder {
   private final ScheduledExecutorService loop;
   private final Map<Endpoint, LoopChannel> channels = new LinkedHashMap<>();
 
-  /** By client address, which is how a follower names its leader. Empty unless this process is a peer. */
+  /**
+   * By client address, which is how a follower names its leader. Empty unless this process is a
+   * peer.
+   */
   private final Map<String, String> peerAddresses = new HashMap<>();
 
   private volatile Identity identity;
@@ -108,7 +111,7 @@ final class LeaderFinder {
     }
     CompletableFuture<Endpoint> found = new CompletableFuture<>();
     search = found;
-    var unused = queryAll().whenComplete((round, failure) -> {
+    Futures.onComplete(queryAll(), (round, failure) -> {
       search = null;
       if (round != null && round.leader() != null) {
         if (!round.leader().equals(suspect)) {
@@ -143,7 +146,7 @@ final class LeaderFinder {
 
   private void refresh() {
     if (leader != null && !closed) {
-      var unused = Unary.call(
+      Futures.ignore(Unary.call(
               channel(leader),
               PlacementServiceGrpc.getMembersMethod(),
               MembersRequest.newBuilder().setEnvelope(identity.envelope()).build(),
@@ -153,7 +156,7 @@ final class LeaderFinder {
             if (!closed && response.getEnvelope().getClusterId() == identity.clusterId()) {
               learnMembers(response);
             }
-          });
+          }));
     }
   }
 
@@ -167,7 +170,10 @@ final class LeaderFinder {
     return queryAll().thenApply(Round::best);
   }
 
-  /** Like {@link #members()}, but repeats the request until the deadline while members are silent. A refused connection fails it at once. */
+  /**
+   * Like {@link #members()}, but repeats the request until the deadline while members are silent. A
+   * refused connection fails it at once.
+   */
   CompletableFuture<MembersResponse> members(long deadlineNanos) {
     long timeoutAt = System.nanoTime() + config.timeoutNanos(failedRounds);
     return members().exceptionallyCompose(failure -> {
@@ -253,16 +259,20 @@ final class LeaderFinder {
   /** Result of one request to all members. */
   private record Round(@Nullable Endpoint leader, MembersResponse best) {}
 
-  /** Queries a second time if the responses name no leader but further members, as those of a server without PD do. */
+  /**
+   * Queries a second time if the responses name no leader but further members, as those of a server
+   * without PD do.
+   */
   private CompletableFuture<Round> queryAll() {
     config.endpoints().forEach(this::channel);
     int known = channels.size();
     CompletableFuture<Round> result = new CompletableFuture<>();
-    var unused = queryKnown()
-        .thenCompose(round -> round.leader() == null && channels.size() > known && !closed
-            ? queryKnown()
-            : CompletableFuture.completedFuture(round))
-        .whenComplete((round, failure) -> {
+    Futures.onComplete(
+        queryKnown()
+            .thenCompose(round -> round.leader() == null && channels.size() > known && !closed
+                ? queryKnown()
+                : CompletableFuture.completedFuture(round)),
+        (round, failure) -> {
           if (failure == null) {
             result.complete(round);
           } else {
@@ -281,13 +291,14 @@ final class LeaderFinder {
         MembersRequest.newBuilder().setEnvelope(identity.envelope()).build();
     requested.forEach((endpoint, channel) -> {
       channel.channel().resetConnectBackoff();
-      var unused = Unary.call(
+      Futures.onComplete(
+          Unary.call(
               channel,
               PlacementServiceGrpc.getMembersMethod(),
               request,
               config.timeoutNanos(failedRounds),
-              /* trace= */ "")
-          .whenComplete((response, failure) -> {
+              /* trace= */ ""),
+          (response, failure) -> {
             if (failure != null) {
               Status status = Status.fromThrowable(failure);
               round.failed(endpoint, factory.explain(status));

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.client.retry.Backoff;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.concurrent.Futures;
 import io.quorate.proto.PlacementError;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stream to the PD leader, which is reopened until it is closed. Owned by its user. Confined to the placement
- * client's loop.
+ * A stream to the PD leader, which is reopened until it is closed. Owned by its user. Confined to
+ * the placement client's loop.
  */
 final class LeaderStream<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderStream.class);
@@ -42,7 +43,10 @@ final class LeaderStream<Q, A> {
     /** PD did not accept the authentication of this process. The stream is opened again anyway. */
     default void onUnauthenticated(String reason) {}
 
-    /** The client has no or wrong credentials. Called after {@link #broken}. The stream is opened again anyway. */
+    /**
+     * The client has no or wrong credentials. Called after {@link #broken}. The stream is opened
+     * again anyway.
+     */
     default void onLoginRefused(AuthError error) {}
   }
 
@@ -107,7 +111,10 @@ final class LeaderStream<Q, A> {
     }
   }
 
-  /** Closes this stream and opens a new one, because the leader does not respond or sends invalid responses. */
+  /**
+   * Closes this stream and opens a new one, because the leader does not respond or sends invalid
+   * responses.
+   */
   void restart(String reason) {
     Endpoint to = endpoint;
     if (to != null) {
@@ -124,7 +131,7 @@ final class LeaderStream<Q, A> {
 
   private void connect() {
     int ownGeneration = ++generation;
-    var unused = finder.leader().whenComplete((leader, failure) -> {
+    Futures.onComplete(finder.leader(), (leader, failure) -> {
       if (ownGeneration != generation || !wanted) {
         return;
       }
@@ -143,7 +150,8 @@ final class LeaderStream<Q, A> {
     call = opening;
     opening.start(new Listener(ownGeneration), new Metadata());
     opening.request(MESSAGES_REQUESTED);
-    var unused = loop.schedule(
+    Futures.schedule(
+        loop,
         () -> {
           if (ownGeneration == generation && !opened) {
             restart("no connection to " + leader + " within "
@@ -187,7 +195,8 @@ final class LeaderStream<Q, A> {
         ? new Backoff(config.backoffMin().toMillis(), config.backoffMax().toMillis())
             .delayMillis(failures, ThreadLocalRandom.current().nextDouble())
         : 0;
-    var unused = loop.schedule(
+    Futures.schedule(
+        loop,
         () -> {
           if (ownGeneration == generation && wanted) {
             connect();

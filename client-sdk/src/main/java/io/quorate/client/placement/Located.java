@@ -22,7 +22,8 @@ import java.util.Optional;
  * @param down ids of replicas that do not respond to their leader
  * @param pending ids of replicas that lag far behind or have no data yet
  * @param check result of the last consistency check, as known by the region's leader
- * @param availability whether the region serves requests; a leader may be known although it does not
+ * @param availability whether the region serves requests; a leader may be known although it does
+ *     not
  * @param appliedIndex last log entry that the region's leader has applied; 0 if it is not known
  * @param traffic load that the region's leader serves per second
  */
@@ -104,8 +105,8 @@ public record Located(
   }
 
   /**
-   * Returns whether a leader serves the region. An older PD does not report availability; then a known leader is
-   * sufficient.
+   * Returns whether a leader serves the region. An older PD does not report availability; then a
+   * known leader is sufficient.
    */
   public boolean isLed() {
     return switch (availability) {
@@ -115,7 +116,10 @@ public record Located(
     };
   }
 
-  /** Returns whether the region refuses writes because a store with a replica has no free disk space. */
+  /**
+   * Returns whether the region refuses writes because a store with a replica has no free disk
+   * space.
+   */
   public boolean isReadOnly() {
     return availability == RegionAvailability.READ_ONLY;
   }

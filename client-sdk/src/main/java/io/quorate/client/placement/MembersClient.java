@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lists, adds and removes placement drivers. With authentication it needs the role root. Belongs to a {@link PlacementClient} and is
- * closed with it. Thread-safe.
+ * Lists, adds and removes placement drivers. With authentication it needs the role root. Belongs to
+ * a {@link PlacementClient} and is closed with it. Thread-safe.
  */
 @Api
 public final class MembersClient {
@@ -32,7 +32,10 @@ public final class MembersClient {
         .thenApply(ListMembersResponse::getMembersList);
   }
 
-  /** Starts the next step of adding a running placement driver. Repeat the call until the response says done. */
+  /**
+   * Starts the next step of adding a running placement driver. Repeat the call until the response
+   * says done.
+   */
   public CompletableFuture<ChangeMemberResponse> add(long id) {
     return change(ChangeMemberRequest.newBuilder().setMemberId(id).build());
   }

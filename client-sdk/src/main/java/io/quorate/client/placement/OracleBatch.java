@@ -21,7 +21,10 @@ final class OracleBatch {
     this.sentNanos = sentNanos;
   }
 
-  /** Returns whether PD accepts the request with the waiter's revisions added. The first waiter always fits. */
+  /**
+   * Returns whether PD accepts the request with the waiter's revisions added. The first waiter
+   * always fits.
+   */
   boolean hasCapacityFor(OracleWaiter waiter) {
     return nexts.isEmpty() || waiter.count <= Protocol.MAX_REVISIONS_PER_REQUEST - nextCount;
   }

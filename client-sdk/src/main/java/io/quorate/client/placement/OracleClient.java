@@ -2,6 +2,7 @@ package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
 import io.quorate.auth.AuthError;
+import io.quorate.concurrent.Futures;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
@@ -28,12 +29,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Requests revisions from PD over one stream. Requests that arrive while others are in flight are combined into one, so
- * the number of messages does not grow with the number of callers. Requests survive a change of PD's leader; revisions
- * whose response was lost stay unused. Owned by {@link PlacementClient}. Thread-safe. Futures complete on the placement
- * client's loop, which must never be blocked.
- * <p>A future completes only with the response to a request that was sent after the call. A response with a lower term,
- * or with a lower revision than was known when the request was sent, is rejected, and the request is retried.
+ * Requests revisions from PD over one stream. Requests that arrive while others are in flight are
+ * combined into one, so the number of messages does not grow with the number of callers. Requests
+ * survive a change of PD's leader; revisions whose response was lost stay unused. Owned by
+ * {@link PlacementClient}. Thread-safe. Futures complete on the placement client's loop, which must
+ * never be blocked.
+ *
+ * <p>A future completes only with the response to a request that was sent after the call. A
+ * response with a lower term, or with a lower revision than was known when the request was sent, is
+ * rejected, and the request is retried.
  *
  * @hidden
  */
@@ -86,15 +90,20 @@ public final class OracleClient {
   /**
    * Lets a caller that works in batches keep them together.
    *
-   * @param sends runs the task that sends new requests; may delay it until the calling thread has made all its requests
-   * @param responses runs the task that completes all futures of a response, immediately and on the calling thread
+   * @param sends runs the task that sends new requests; may delay it until the calling thread has
+   *     made all its requests
+   * @param responses runs the task that completes all futures of a response, immediately and on the
+   *     calling thread
    */
   public void batchWith(Executor sends, Executor responses) {
     this.sends = sends;
     this.responses = responses;
   }
 
-  /** Sets the source of the term of this process's PD member. It is read for each message, after the calls that it serves. */
+  /**
+   * Sets the source of the term of this process's PD member. It is read for each message, after the
+   * calls that it serves.
+   */
   public void witnessWith(Supplier<Optional<WitnessedTerm>> source) {
     witness = source;
   }
@@ -140,8 +149,9 @@ public final class OracleClient {
   }
 
   /**
-   * Same as {@link #current()}, but shares the next message that another call sends, and waits a moment for one. PD confirms one
-   * message at a time, so a message of its own would delay a write that follows it by a round trip.
+   * Same as {@link #current()}, but shares the next message that another call sends, and waits a
+   * moment for one. PD confirms one message at a time, so a message of its own would delay a write
+   * that follows it by a round trip.
    */
   CompletableFuture<OracleState> currentWithNextMessage() {
     return request(0, List.of(), AFTER_MESSAGE_WAIT).state;
@@ -157,12 +167,18 @@ public final class OracleClient {
     return newest;
   }
 
-  /** Makes the responses to all later requests update {@link #namespaces}. Only for processes of the cluster. */
+  /**
+   * Makes the responses to all later requests update {@link #namespaces}. Only for processes of the
+   * cluster.
+   */
   public void followNamespaces() {
     withNamespaces = true;
   }
 
-  /** Reports with all later requests that this process is a gateway, whose port no namespace may get. */
+  /**
+   * Reports with all later requests that this process is a gateway, whose port no namespace may
+   * get.
+   */
   public void reportGatewayPort(int port) {
     gatewayPort = port;
   }
@@ -306,7 +322,10 @@ public final class OracleClient {
     flush();
   }
 
-  /** Processes a response. Returns false if it is outdated. A response without a pending request is ignored. */
+  /**
+   * Processes a response. Returns false if it is outdated. A response without a pending request is
+   * ignored.
+   */
   private boolean accept(OracleResponse response, RevisionResponse reply) {
     for (OracleBatch batch : inFlight) {
       boolean current = batch.currentId == reply.getAskId() && !batch.currents.isEmpty();
@@ -364,8 +383,11 @@ public final class OracleClient {
   private void armWatchdog() {
     if (!watchdogArmed && pending.get() > 0) {
       watchdogArmed = true;
-      var unused = loop.schedule(
-          this::watch, Math.max(1, config.attemptTimeout().toMillis() / 4), TimeUnit.MILLISECONDS);
+      Futures.schedule(
+          loop,
+          this::watch,
+          Math.max(1, config.attemptTimeout().toMillis() / 4),
+          TimeUnit.MILLISECONDS);
     }
   }
 

@@ -10,7 +10,6 @@ import io.quorate.api.Internal;
  * @param authRevision revision of users and roles
  * @param featureLevel highest feature level that may be used
  * @param term term of the PD leader that responded
- *
  * @hidden
  */
 @Internal

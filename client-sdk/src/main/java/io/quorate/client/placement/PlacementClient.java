@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.Api;
 import io.quorate.client.transport.ChannelFactory;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeepAlive;
 import io.quorate.model.KeyRange;
@@ -51,9 +52,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Client of the placement driver. It follows the leader of the PD group and retries until the request timeout. Owned by
- * a client or a store. Thread-safe. Futures and listeners run on one I/O loop, which must never be blocked. Futures
- * fail with {@link PlacementException}.
+ * Client of the placement driver. It follows the leader of the PD group and retries until the
+ * request timeout. Owned by a client or a store. Thread-safe. Futures and listeners run on one I/O
+ * loop, which must never be blocked. Futures fail with {@link PlacementException}.
  */
 @Api
 public final class PlacementClient implements AutoCloseable {
@@ -80,7 +81,10 @@ public final class PlacementClient implements AutoCloseable {
     oracle.witnessWith(channels.localReplicas()::ofPlacement);
   }
 
-  /** Creates a client. The first request opens a connection. The caller stays the owner of the factory. */
+  /**
+   * Creates a client. The first request opens a connection. The caller stays the owner of the
+   * factory.
+   */
   public static PlacementClient connect(PlacementClientConfig config, ChannelFactory channels) {
     return new PlacementClient(config, channels);
   }
@@ -111,7 +115,8 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   /**
-   * Returns the load over time, as the leader of the placement drivers has recorded it since it started to lead.
+   * Returns the load over time, as the leader of the placement drivers has recorded it since it
+   * started to lead.
    *
    * @param request without its envelope
    */
@@ -149,13 +154,16 @@ public final class PlacementClient implements AutoCloseable {
     }
   }
 
-  /** Returns the id of the cluster, from the configuration or the first response; 0 while unknown. */
+  /**
+   * Returns the id of the cluster, from the configuration or the first response; 0 while unknown.
+   */
   public long clusterId() {
     return finder.identity().clusterId();
   }
 
   /**
-   * Returns what identifies the client's namespace among those of all clusters. For {@code default} it is the cluster id.
+   * Returns what identifies the client's namespace among those of all clusters. For {@code default}
+   * it is the cluster id.
    *
    * @hidden
    */
@@ -173,15 +181,16 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   /**
-   * Returns the members and the leader as known by the member with the highest term. Does not retry: fails after the
-   * attempt timeout if no member responds.
+   * Returns the members and the leader as known by the member with the highest term. Does not
+   * retry: fails after the attempt timeout if no member responds.
    */
   public CompletableFuture<MembersResponse> members() {
     return ofFinder(LeaderFinder::members);
   }
 
   /**
-   * Like {@link #members}, but waits for silent members until the request timeout. The first attempt of a new process can take longer than the attempt timeout.
+   * Like {@link #members}, but waits for silent members until the request timeout. The first
+   * attempt of a new process can take longer than the attempt timeout.
    *
    * @hidden
    */
@@ -200,8 +209,8 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   /**
-   * Asks each placement driver itself. While one is unavailable, no other one may be stopped: the group could lose its
-   * majority.
+   * Asks each placement driver itself. While one is unavailable, no other one may be stopped: the
+   * group could lose its majority.
    *
    * @return ids of the placement drivers that do not respond or do not follow the leader
    */
@@ -213,7 +222,7 @@ public final class PlacementClient implements AutoCloseable {
     CompletableFuture<T> result = new CompletableFuture<>();
     onLoop(
         () -> {
-          var unused = request.apply(finder).whenComplete((response, failure) -> {
+          Futures.onComplete(request.apply(finder), (response, failure) -> {
             if (failure == null) {
               result.complete(response);
             } else {
@@ -234,8 +243,8 @@ public final class PlacementClient implements AutoCloseable {
   /**
    * Same as {@link #joinStore(StoreDescriptor)}.
    *
-   * @param waited time since the first request of this process to join; PD uses it to find out whether another store
-   *     with the same address is live
+   * @param waited time since the first request of this process to join; PD uses it to find out
+   *     whether another store with the same address is live
    */
   public CompletableFuture<JoinStoreResponse> joinStore(StoreDescriptor store, Duration waited) {
     return request(
@@ -275,7 +284,10 @@ public final class PlacementClient implements AutoCloseable {
     return listRegions(false, Bytes.EMPTY, new ArrayList<>());
   }
 
-  /** Same as {@link #listRegions}, but an operator in {@code default} also receives those of the other namespaces. */
+  /**
+   * Same as {@link #listRegions}, but an operator in {@code default} also receives those of the
+   * other namespaces.
+   */
   public CompletableFuture<List<Located>> listAllRegions() {
     return listRegions(true, Bytes.EMPTY, new ArrayList<>());
   }
@@ -297,7 +309,10 @@ public final class PlacementClient implements AutoCloseable {
     return stores().thenApply(ListStoresResponse::getStoresList);
   }
 
-  /** The disks of the placement drivers that reported lately; none from a placement driver of an earlier version. */
+  /**
+   * The disks of the placement drivers that reported lately; none from a placement driver of an
+   * earlier version.
+   */
   public CompletableFuture<List<MemberDisk>> listMemberDisks() {
     return stores().thenApply(ListStoresResponse::getMemberDisksList);
   }
@@ -350,15 +365,20 @@ public final class PlacementClient implements AutoCloseable {
         .thenApply(AskSplitResponse::getChildrenList);
   }
 
-  /** Same as {@link #heartbeatStream(Duration, HeartbeatListener)}, with the default timeout of connections. */
+  /**
+   * Same as {@link #heartbeatStream(Duration, HeartbeatListener)}, with the default timeout of
+   * connections.
+   */
   public HeartbeatStream heartbeatStream(HeartbeatListener listener) {
     return heartbeatStream(KeepAlive.defaults().timeout(), listener);
   }
 
   /**
-   * Opens a store's heartbeat stream. It follows the PD leader until the stream or this client is closed.
+   * Opens a store's heartbeat stream. It follows the PD leader until the stream or this client is
+   * closed.
    *
-   * @param responseTimeout time without a response to a heartbeat after which the stream searches for the leader again
+   * @param responseTimeout time without a response to a heartbeat after which the stream searches
+   *     for the leader again
    */
   public HeartbeatStream heartbeatStream(Duration responseTimeout, HeartbeatListener listener) {
     HeartbeatStream stream = new HeartbeatStream(finder, config, loop, responseTimeout, listener);
@@ -367,7 +387,9 @@ public final class PlacementClient implements AutoCloseable {
     return stream;
   }
 
-  /** Reports all regions, then their changes, until the returned object or this client is closed. */
+  /**
+   * Reports all regions, then their changes, until the returned object or this client is closed.
+   */
   public AutoCloseable watchRegions(RegionsListener listener) {
     RegionsStream watch = new RegionsStream(finder, config, loop, listener);
     loop.execute(() -> {

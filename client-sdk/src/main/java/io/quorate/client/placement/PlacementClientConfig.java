@@ -14,14 +14,14 @@ import java.util.function.Consumer;
  * @param clusterId id that the cluster must have; 0 accepts any cluster
  * @param clientId random id of the process
  * @param requestTimeout maximum time of one request, for all attempts together
- * @param attemptTimeout time without a response after which another member is tried; up to four times that after
- *     failures
+ * @param attemptTimeout time without a response after which another member is tried; up to four
+ *     times that after failures
  * @param backoffMin shortest delay between attempts
  * @param backoffMax longest delay between attempts
  * @param maxPendingAsks maximum number of pending revision requests; further ones are refused
- * @param maxOracleBatches maximum number of revision batches in flight; the next one fills meanwhile
+ * @param maxOracleBatches maximum number of revision batches in flight; the next one fills
+ *     meanwhile
  * @param tracer names the span that a request belongs to; the placement driver makes one below it
- *
  * @hidden
  */
 @Internal
@@ -72,7 +72,10 @@ public record PlacementClientConfig(
         RequestTracer.NONE);
   }
 
-  /** Returns the defaults: 10 s per request, 1 s per attempt, delays of 10 to 300 ms, 2 revision batches in flight. */
+  /**
+   * Returns the defaults: 10 s per request, 1 s per attempt, delays of 10 to 300 ms, 2 revision
+   * batches in flight.
+   */
   public static PlacementClientConfig defaults(List<Endpoint> endpoints, long clientId) {
     return new PlacementClientConfig(
         endpoints,
@@ -86,7 +89,10 @@ public record PlacementClientConfig(
         2);
   }
 
-  /** Returns the timeout of the next attempt. It grows with each failure, since all members may just be slow. */
+  /**
+   * Returns the timeout of the next attempt. It grows with each failure, since all members may just
+   * be slow.
+   */
   long timeoutNanos(int failures) {
     return attemptTimeout.toNanos() * Math.min(1 + failures, ATTEMPT_FACTOR_MAX);
   }

@@ -4,8 +4,8 @@ import io.quorate.api.Api;
 import io.quorate.proto.PlacementError;
 
 /**
- * PD refused an administrative request or did not respond in time. The message says what the caller can do. {@code
- * QuorateException.of} converts it.
+ * PD refused an administrative request or did not respond in time. The message says what the caller
+ * can do. {@code QuorateException.of} converts it.
  */
 @Api
 public final class PlacementException extends RuntimeException {
@@ -23,7 +23,10 @@ public final class PlacementException extends RuntimeException {
     this.outcomeUnknown = outcomeUnknown;
   }
 
-  /** Returns whether the request timed out after it was sent to a leader, which may have executed it. */
+  /**
+   * Returns whether the request timed out after it was sent to a leader, which may have executed
+   * it.
+   */
   public boolean isOutcomeUnknown() {
     return outcomeUnknown;
   }

@@ -11,8 +11,8 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests for recovery after a loss that the cluster cannot repair itself. Belongs to a {@link PlacementClient}
- * and is closed with it. Thread-safe.
+ * Sends requests for recovery after a loss that the cluster cannot repair itself. Belongs to a
+ * {@link PlacementClient} and is closed with it. Thread-safe.
  */
 @Api
 public final class RecoveryClient {
@@ -23,8 +23,8 @@ public final class RecoveryClient {
   }
 
   /**
-   * Returns the regions that lose their majority without the given stores. The first responses can be incomplete until
-   * the remaining stores have reported.
+   * Returns the regions that lose their majority without the given stores. The first responses can
+   * be incomplete until the remaining stores have reported.
    *
    * @param lost empty: all stores that do not respond
    */
@@ -36,8 +36,8 @@ public final class RecoveryClient {
   }
 
   /**
-   * Removes the stores permanently. Regions that lost their majority continue with the data of their remaining
-   * replicas.
+   * Removes the stores permanently. Regions that lost their majority continue with the data of
+   * their remaining replicas.
    */
   public CompletableFuture<RecoveryResponse> giveUp(Collection<StoreId> lost) {
     return leaderCaller.request(
@@ -46,7 +46,9 @@ public final class RecoveryClient {
         RecoveryResponse::getError);
   }
 
-  /** Returns the progress of the rebuild of lost placement data, and ends the rebuild if requested. */
+  /**
+   * Returns the progress of the rebuild of lost placement data, and ends the rebuild if requested.
+   */
   public CompletableFuture<RebuildResponse> rebuild(RebuildRequest request) {
     return leaderCaller.request(
         RecoveryAdminGrpc.getRebuildPlacementMethod(),

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits regions and spreads them over the stores before a bulk load, while they are empty and cheap to move. A failure only makes
- * the load slower, since regions also split by their size. Thread-safe. Blocks.
+ * Splits regions and spreads them over the stores before a bulk load, while they are empty and
+ * cheap to move. A failure only makes the load slower, since regions also split by their size.
+ * Thread-safe. Blocks.
  *
  * @hidden
  */
@@ -41,7 +42,10 @@ public final class RegionSpread {
         placement.listStores().thenApply(List::size).exceptionally(failure -> 1).join());
   }
 
-  /** Splits at the keys, which must ascend. Waits a limited time for the splits and the moves of the new regions. */
+  /**
+   * Splits at the keys, which must ascend. Waits a limited time for the splits and the moves of the
+   * new regions.
+   */
   public synchronized void splitAt(List<Bytes> keys) throws InterruptedException {
     try {
       for (int from = 0; from < keys.size(); from += KEYS_PER_SPLIT) {
@@ -50,7 +54,7 @@ public final class RegionSpread {
                 .filter(key -> !startsRegion(key))
                 .toList();
         if (!missing.isEmpty()) {
-          var unused = placement.admin().split(missing, /* scatter= */ true).join();
+          placement.admin().split(missing, /* scatter= */ true).join();
           awaitOperators(
               new KeyRange(missing.get(0), missing.get(missing.size() - 1).next()));
         }
@@ -69,7 +73,10 @@ public final class RegionSpread {
     return placement.lookup(range, 0).join().regions().stream().map(located -> located.region());
   }
 
-  /** Waits until the regions of the range have had no operator at two checks: PD plans the moves after the split. */
+  /**
+   * Waits until the regions of the range have had no operator at two checks: PD plans the moves
+   * after the split.
+   */
   private void awaitOperators(KeyRange range) throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT_NANOS;
     for (int idle = 0; idle < 2 && System.nanoTime() - deadline < 0; ) {

@@ -6,7 +6,10 @@ import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.WatchRegionsRequest;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** The region stream of one listener. Confined to the placement client's loop, except for {@link #close}. */
+/**
+ * The region stream of one listener. Confined to the placement client's loop, except for
+ * {@link #close}.
+ */
 final class RegionsStream implements AutoCloseable, LeaderStream.Handler<RegionsChanged> {
   private final LeaderFinder finder;
   private final ScheduledExecutorService loop;

@@ -2,9 +2,11 @@ package io.quorate.client.placement;
 
 /**
  * Decides when heartbeats have waited too long for a response. Not thread-safe.
- * <p>It counts ticks instead of elapsed time, so that a pause of this process is not mistaken for silence of the other
- * side. After each stream without a response the limit doubles, up to four times its value. Otherwise a slow PD would
- * be flooded with first heartbeats, which list all regions.
+ *
+ * <p>It counts ticks instead of elapsed time, so that a pause of this process is not mistaken for
+ * silence of the other side. After each stream without a response the limit doubles, up to four
+ * times its value. Otherwise a slow PD would be flooded with first heartbeats, which list all
+ * regions.
  */
 final class ResponseWait {
   private static final int FACTOR_MAX = 4;
@@ -14,9 +16,7 @@ final class ResponseWait {
   private int ticks;
   private boolean waiting;
 
-  /**
-   * @param ticksMax number of ticks without a response after which the first stream is closed
-   */
+  /** @param ticksMax number of ticks without a response after which the first stream is closed */
   ResponseWait(int ticksMax) {
     this.ticksMax = ticksMax;
   }

@@ -8,7 +8,6 @@ import io.quorate.api.Internal;
  * @param first lowest revision
  * @param last highest revision
  * @param state PD's state in the same response
- *
  * @hidden
  */
 @Internal

@@ -9,7 +9,8 @@ import io.quorate.proto.ServerAdminGrpc;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes the servers of a cluster. Belongs to a {@link PlacementClient} and is closed with it. Thread-safe.
+ * Changes the servers of a cluster. Belongs to a {@link PlacementClient} and is closed with it.
+ * Thread-safe.
  *
  * @hidden
  */
@@ -21,7 +22,10 @@ public final class ServersClient {
     this.leaderCaller = leaderCaller;
   }
 
-  /** Starts a change, or returns its progress. An older PD does not know the request, so its version is checked first. */
+  /**
+   * Starts a change, or returns its progress. An older PD does not know the request, so its version
+   * is checked first.
+   */
   public CompletableFuture<ChangeServerResponse> change(ChangeServerRequest.Builder change) {
     ChangeServerRequest request = change.build();
     return new MembersClient(leaderCaller)

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Token of a user. It is fetched on first use, again after half of its validity, and after a call was refused because
- * of it. Owned by a client. Thread-safe.
+ * Token of a user. It is fetched on first use, again after half of its validity, and after a call
+ * was refused because of it. Owned by a client. Thread-safe.
  *
  * @hidden
  */
@@ -62,7 +62,7 @@ public final class UserTokens implements CallTokens {
     staleNanos = requestedAt + AGAIN.toNanos();
     CompletableFuture<Optional<String>> fetched = new CompletableFuture<>();
     held = fetched;
-    var unused = auth.logIn(name, password).whenComplete((token, failure) -> {
+    Futures.onComplete(auth.logIn(name, password), (token, failure) -> {
       if (failure == null) {
         keep(fetched, requestedAt + token.ttl().toNanos() / 2);
         fetched.complete(Optional.of(token.text()));

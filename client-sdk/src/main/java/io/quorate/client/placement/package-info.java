@@ -1,6 +1,6 @@
 /**
- * Client of the placement driver, for the SDK and for stores. It finds the leader of the PD group and requests regions,
- * ids and revisions from it.
+ * Client of the placement driver, for the SDK and for stores. It finds the leader of the PD group
+ * and requests regions, ids and revisions from it.
  */
 @NullMarked
 package io.quorate.client.placement;

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A barrier that blocks its waiters while it is shut. It is shut while the key with its name exists. Thread-safe. */
+/**
+ * A barrier that blocks its waiters while it is shut. It is shut while the key with its name
+ * exists. Thread-safe.
+ */
 public final class Barrier {
   private final KvClient client;
   private final Bytes key;
@@ -29,7 +32,8 @@ public final class Barrier {
   }
 
   /**
-   * Shuts the barrier until it is opened. If the outcome is unknown, the future fails; the call can then be repeated.
+   * Shuts the barrier until it is opened. If the outcome is unknown, the future fails; the call can
+   * then be repeated.
    *
    * @return whether the barrier was open
    */
@@ -58,8 +62,8 @@ public final class Barrier {
   }
 
   /**
-   * Waits until the barrier is open. The wait ends when the future is cancelled or times out. A {@code get} on the
-   * future that is interrupted or times out cancels it.
+   * Waits until the barrier is open. The wait ends when the future is cancelled or times out. A
+   * {@code get} on the future that is interrupted or times out cancels it.
    *
    * @return a revision at which the barrier was open
    */

@@ -28,9 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local copy of a range, updated by a watch. It always equals the range at one revision, which only increases. It
- * lags by the events in transit; {@link #sync} waits for them. The copy is updated until it is closed or the listener
- * receives an error. Thread-safe. The listener is called on the client's callback threads, one call at a time.
+ * A local copy of a range, updated by a watch. It always equals the range at one revision, which
+ * only increases. It lags by the events in transit; {@link #sync} waits for them. The copy is
+ * updated until it is closed or the listener receives an error. Thread-safe. The listener is called
+ * on the client's callback threads, one call at a time.
  */
 public final class CachedPrefix implements AutoCloseable {
   private static final int KEY_OVERHEAD = 160;
@@ -38,7 +39,8 @@ public final class CachedPrefix implements AutoCloseable {
   /**
    * Limits of the copy.
    *
-   * @param bytes maximum size of keys and values, with some overhead per key; a larger range ends the copy
+   * @param bytes maximum size of keys and values, with some overhead per key; a larger range ends
+   *     the copy
    */
   public record Limits(long bytes) {
     public static final Limits DEFAULT = new Limits(256L << 20);
@@ -132,7 +134,10 @@ public final class CachedPrefix implements AutoCloseable {
     return revision;
   }
 
-  /** Waits until the copy contains every write that was acknowledged before this call. Returns the copy's revision. */
+  /**
+   * Waits until the copy contains every write that was acknowledged before this call. Returns the
+   * copy's revision.
+   */
   public CompletableFuture<Long> sync() {
     return IdempotentRetry.retryWhileTemporary(client, client::snapshot, () -> !hasEnded())
         .thenCompose(now -> await(now.revision()));
@@ -180,7 +185,7 @@ public final class CachedPrefix implements AutoCloseable {
     }
     PageReader pages = client.pages(range, RangeOptions.DEFAULT.withoutCount());
     TreeMap<Bytes, KeyValue> loaded = new TreeMap<>();
-    var unused = pages(pages, loaded, 0).whenComplete((size, failure) -> {
+    Futures.onComplete(pages(pages, loaded, 0), (size, failure) -> {
       if (failure == null) {
         loaded(loaded, size, pages.revision());
       } else {
@@ -318,7 +323,10 @@ public final class CachedPrefix implements AutoCloseable {
     listener.onChange(view());
   }
 
-  /** Handles the end of the load or the watch. After a compaction or a temporary error the range is loaded again. */
+  /**
+   * Handles the end of the load or the watch. After a compaction or a temporary error the range is
+   * loaded again.
+   */
   private void ended(Throwable reason) {
     boolean reload = reason instanceof RefusedException refused
         ? refused.code() == RefusalCode.COMPACTED

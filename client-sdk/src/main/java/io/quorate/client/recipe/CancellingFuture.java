@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future for a place in a queue. A {@code get} that is interrupted or times out cancels it, since its caller would
- * never use a later result. Thread-safe.
+ * A future for a place in a queue. A {@code get} that is interrupted or times out cancels it, since
+ * its caller would never use a later result. Thread-safe.
  */
 /*
  * If the result arrives at the same moment, get returns it and sets the thread's interrupt flag again. Otherwise a lock

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads until a condition holds, and waits for a change between two reads. It ends when its result is complete. Only
- * one read or watch runs at a time. Thread-safe.
+ * Reads until a condition holds, and waits for a change between two reads. It ends when its result
+ * is complete. Only one read or watch runs at a time. Thread-safe.
  */
 final class ConditionWaiter<T> {
   /**
@@ -74,7 +74,7 @@ final class ConditionWaiter<T> {
   }
 
   void begin() {
-    var unused = result.whenComplete((done, failure) -> {
+    Futures.onComplete(result, (done, failure) -> {
       Waiting current = waiting;
       if (current != null) {
         current.leave();
@@ -87,8 +87,9 @@ final class ConditionWaiter<T> {
     if (result.isDone()) {
       return;
     }
-    var unused = IdempotentRetry.retryWhileTemporary(client, check, () -> !result.isDone())
-        .whenComplete((seen, failure) -> {
+    Futures.onComplete(
+        IdempotentRetry.retryWhileTemporary(client, check, () -> !result.isDone()),
+        (seen, failure) -> {
           if (failure != null) {
             result.completeExceptionally(Futures.cause(failure));
           } else if (seen.result().isPresent()) {
@@ -120,7 +121,7 @@ final class ConditionWaiter<T> {
     }
 
     void leave() {
-      var unused = finish();
+      finish();
     }
 
     /** Ends the watch. Returns whether it was still active. */
@@ -128,7 +129,7 @@ final class ConditionWaiter<T> {
       if (!over.compareAndSet(false, true)) {
         return false;
       }
-      var unused = opened.thenAccept(Watch::close);
+      Futures.ignore(opened.thenAccept(Watch::close));
       return true;
     }
 

@@ -16,8 +16,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
- * Elects one leader among its candidates, in the order of their arrival. The leader publishes a value and leads as long
- * as its session lives. {@link FairLock} describes fencing and splits. Thread-safe.
+ * Elects one leader among its candidates, in the order of their arrival. The leader publishes a
+ * value and leads as long as its session lives. {@link FairLock} describes fencing and splits.
+ * Thread-safe.
  */
 public final class Election {
   private final KvClient client;
@@ -38,8 +39,8 @@ public final class Election {
   }
 
   /**
-   * Waits until this candidate is the leader, see {@link FairLock#acquire(Session)}. To resign, release the returned
-   * object.
+   * Waits until this candidate is the leader, see {@link FairLock#acquire(Session)}. To resign,
+   * release the returned object.
    *
    * @param value value that the leader publishes
    */
@@ -63,7 +64,10 @@ public final class Election {
         .await(timeout);
   }
 
-  /** Publishes another value. Fails with {@link LostException} and writes nothing if the leadership was lost. */
+  /**
+   * Publishes another value. Fails with {@link LostException} and writes nothing if the leadership
+   * was lost.
+   */
   public CompletableFuture<Void> proclaim(Held leadership, Bytes value) {
     PutOptions underLease = PutOptions.DEFAULT.withLease(leadership.session().id());
     return IdempotentRetry.retryWhileTemporary(
@@ -88,11 +92,11 @@ public final class Election {
   }
 
   /**
-   * Reports the current leader and each change of the leader or its value, until it is closed. One call can cover
-   * several changes.
+   * Reports the current leader and each change of the leader or its value, until it is closed. One
+   * call can cover several changes.
    *
-   * @param received called on the client's callback threads, one call at a time; receives an empty value if there is no
-   *     leader
+   * @param received called on the client's callback threads, one call at a time; receives an empty
+   *     value if there is no leader
    * @param ended receives the error if the updates end
    */
   public CompletableFuture<CachedPrefix> observe(

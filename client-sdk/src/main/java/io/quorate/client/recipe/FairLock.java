@@ -10,10 +10,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A lock that is granted in the order of arrival. Not reentrant. Thread-safe.
- * <p>As with every lock by lease, the holder can lose the lock without noticing: check {@link Held#lost}. Protect
- * writes that must not overlap with {@link Held#guard}.
- * <p>The keys are stored under {@code name/}; other keys there do not block the lock. If a split divides them, the lock still works, but a transaction guarded
- * by it then spans two regions.
+ *
+ * <p>As with every lock by lease, the holder can lose the lock without noticing: check
+ * {@link Held#lost}. Protect writes that must not overlap with {@link Held#guard}.
+ *
+ * <p>The keys are stored under {@code name/}; other keys there do not block the lock. If a split
+ * divides them, the lock still works, but a transaction guarded by it then spans two regions.
  */
 public final class FairLock {
   private final FairWaitQueue fairWaitQueue;
@@ -32,8 +34,8 @@ public final class FairLock {
   }
 
   /**
-   * Waits for the lock. The place in the queue is released when the future is cancelled or times out. A {@code get} on
-   * the future that is interrupted or times out cancels it.
+   * Waits for the lock. The place in the queue is released when the future is cancelled or times
+   * out. A {@code get} on the future that is interrupted or times out cancels it.
    *
    * @return fails with {@link LostException} if the session ends first
    */
@@ -45,7 +47,8 @@ public final class FairLock {
    * Blocks until the lock is acquired.
    *
    * @return empty after the timeout; the place in the queue is then released
-   * @throws InterruptedException if the thread is interrupted; the place in the queue is then released
+   * @throws InterruptedException if the thread is interrupted; the place in the queue is then
+   *     released
    */
   public Optional<Held> acquire(Session session, Duration timeout) throws InterruptedException {
     return fairWaitQueue

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that several readers or one writer can hold, granted in the order of arrival. Readers that arrive after a
- * waiting writer wait for it. Not reentrant. The keys are stored under {@code name/r/} and {@code name/w/}. {@link
- * FairLock} describes fencing and splits. Thread-safe.
+ * A lock that several readers or one writer can hold, granted in the order of arrival. Readers that
+ * arrive after a waiting writer wait for it. Not reentrant. The keys are stored under
+ * {@code name/r/} and {@code name/w/}. {@link FairLock} describes fencing and splits. Thread-safe.
  */
 public final class FairReadWriteLock {
   private final FairWaitQueue fairWaitQueue;
@@ -56,7 +56,9 @@ public final class FairReadWriteLock {
         .await(timeout);
   }
 
-  /** Blocks until the exclusive lock is acquired, see {@link FairLock#acquire(Session, Duration)}. */
+  /**
+   * Blocks until the exclusive lock is acquired, see {@link FairLock#acquire(Session, Duration)}.
+   */
   public Optional<Held> write(Session session, Duration timeout) throws InterruptedException {
     return fairWaitQueue
         .enter(session, FairWaitQueue.ownKey(writers, session), Bytes.EMPTY, afterAll)

@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * A first-come, first-served queue under a key prefix. Each waiter puts its own key under its lease. The create
- * revisions of the keys define the order. Thread-safe.
+ * A first-come, first-served queue under a key prefix. Each waiter puts its own key under its
+ * lease. The create revisions of the keys define the order. Thread-safe.
  */
 /*
  * The design follows etcd's client/v3/concurrency, but each waiter has its own key, not each session. So two threads of
@@ -32,8 +32,8 @@ final class FairWaitQueue {
    *
    * @param ahead waiters that can block
    * @param most maximum number of keys to consider
-   * @param blockedBy receives the keys ahead, latest first; returns the range where a deletion must happen before the
-   *     next check, or an empty value if the waiter is not blocked
+   * @param blockedBy receives the keys ahead, latest first; returns the range where a deletion must
+   *     happen before the next check, or an empty value if the waiter is not blocked
    */
   record Rule(Waiters ahead, int most, Function<List<KeyValue>, Optional<KeyRange>> blockedBy) {
     /** Blocks while any waiter is ahead. */
@@ -56,8 +56,9 @@ final class FairWaitQueue {
   }
 
   /**
-   * Takes a place and waits until no one is ahead. The place is released when the future completes otherwise: by {@code
-   * cancel}, by {@code orTimeout}, or because a {@code get} was interrupted or timed out.
+   * Takes a place and waits until no one is ahead. The place is released when the future completes
+   * otherwise: by {@code cancel}, by {@code orTimeout}, or because a {@code get} was interrupted or
+   * timed out.
    */
   CancellingFuture<Held> enter(Session session, Bytes key, Bytes value, Rule rule) {
     return begin(session, key, value, rule, /* waits= */ true);
@@ -90,14 +91,14 @@ final class FairWaitQueue {
         client, () -> take(session, key, value), () -> !result.isDone());
     Session.Reliance registration =
         session.relied(why -> result.completeExceptionally(IdempotentRetry.lost(client, why, key)));
-    var unusedLeave = result.whenComplete((held, failure) -> {
+    Futures.onComplete(result, (held, failure) -> {
       registration.close();
       if (failure != null) {
-        var unusedCallback = place.whenComplete(
-            (revision, unknownOutcome) -> leave(session, key, unknownOutcome != null));
+        Futures.onComplete(
+            place, (revision, unknownOutcome) -> leave(session, key, unknownOutcome != null));
       }
     });
-    var unusedWait = place.whenComplete((revision, failure) -> {
+    Futures.onComplete(place, (revision, failure) -> {
       if (failure != null) {
         result.completeExceptionally(IdempotentRetry.ofSession(failure, key));
       } else {
@@ -138,7 +139,9 @@ final class FairWaitQueue {
     });
   }
 
-  /** No key is ahead, and none can appear there. Confirms that the waiter's own key still exists. */
+  /**
+   * No key is ahead, and none can appear there. Confirms that the waiter's own key still exists.
+   */
   private CompletableFuture<ConditionWaiter.Seen<Held>> confirm(
       Session session, Bytes key, long place) {
     return client.get(key).thenApply(own -> {
@@ -158,8 +161,8 @@ final class FairWaitQueue {
     if (session.isLost()) {
       return;
     }
-    var unused = IdempotentRetry.retryWhileTemporary(
-        client, () -> client.delete(key), () -> !session.isLost());
+    Futures.ignore(IdempotentRetry.retryWhileTemporary(
+        client, () -> client.delete(key), () -> !session.isLost()));
     if (outcomeUnknown) {
       // The request can no longer be executed after its deadline.
       IdempotentRetry.pause(client, client.base().config().requestTimeout().toMillis())

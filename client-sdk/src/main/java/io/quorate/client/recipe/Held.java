@@ -11,6 +11,7 @@ import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Optional;
@@ -18,10 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ownership of a key under a session's lease: a lock, a permit, a leadership or a registration. It lasts until it is
- * released or {@link #lost} completes. Another client may already own the key <em>before</em> the loss is noticed here.
- * So fence work that two owners must not do at the same time: use {@link #guard} in a transaction, or {@link #token} in
- * another system. Thread-safe.
+ * Ownership of a key under a session's lease: a lock, a permit, a leadership or a registration. It
+ * lasts until it is released or {@link #lost} completes. Another client may already own the key
+ * <em>before</em> the loss is noticed here. So fence work that two owners must not do at the same
+ * time: use {@link #guard} in a transaction, or {@link #token} in another system. Thread-safe.
  */
 public final class Held implements AutoCloseable {
   private final KvClient client;
@@ -56,7 +57,7 @@ public final class Held implements AutoCloseable {
 
   private Held begin() {
     Session.Reliance registration = session.relied(why -> lose(Loss.of(why)));
-    var unused = lost.thenRun(registration::close);
+    Futures.ignore(lost.thenRun(registration::close));
     watchKey(token);
     return this;
   }
@@ -70,16 +71,14 @@ public final class Held implements AutoCloseable {
   }
 
   /**
-   * Returns the revision that granted the ownership. It is greater than the token of every earlier owner: a resource
-   * that has seen a greater token must refuse a smaller one.
+   * Returns the revision that granted the ownership. It is greater than the token of every earlier
+   * owner: a resource that has seen a greater token must refuse a smaller one.
    */
   public long fencingToken() {
     return token;
   }
 
-  /**
-   * @deprecated use {@link #fencingToken}
-   */
+  /** @deprecated use {@link #fencingToken} */
   @Deprecated
   public long token() {
     return fencingToken();
@@ -90,9 +89,7 @@ public final class Held implements AutoCloseable {
     return guard;
   }
 
-  /**
-   * @deprecated use {@link #fencingCondition}
-   */
+  /** @deprecated use {@link #fencingCondition} */
   @Deprecated
   public Compare guard() {
     return fencingCondition();
@@ -163,8 +160,9 @@ public final class Held implements AutoCloseable {
     if (lost.isDone()) {
       return;
     }
-    var unused = IdempotentRetry.later(client, () -> client.range(KeyRange.single(key)))
-        .whenComplete((found, failure) -> {
+    Futures.onComplete(
+        IdempotentRetry.later(client, () -> client.range(KeyRange.single(key))),
+        (found, failure) -> {
           if (failure != null) {
             if (IdempotentRetry.isPassing(failure)) {
               checkAgain();

@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Retries idempotent requests until they succeed or fail permanently. Thread-safe, never blocks. */
+/**
+ * Retries idempotent requests until they succeed or fail permanently. Thread-safe, never blocks.
+ */
 final class IdempotentRetry {
   /** Delay between two attempts. Each attempt has already used its own deadline. */
   static final long PAUSE_MILLIS = 100;
@@ -58,8 +60,8 @@ final class IdempotentRetry {
   }
 
   /**
-   * Returns the exception for an ownership that was lost with its session. If the session ended because the client was
-   * closed, it says so.
+   * Returns the exception for an ownership that was lost with its session. If the session ended
+   * because the client was closed, it says so.
    */
   static RuntimeException lost(KvClient client, LeaseLoss why, Bytes key) {
     return why == LeaseLoss.CLOSED && client.base().isClosed()
@@ -67,7 +69,10 @@ final class IdempotentRetry {
         : new LostException(Loss.of(why), key);
   }
 
-  /** Converts an error of a request that uses a session: a missing lease means that the session was lost. */
+  /**
+   * Converts an error of a request that uses a session: a missing lease means that the session was
+   * lost.
+   */
   static Throwable ofSession(Throwable failure, Bytes key) {
     Throwable cause = Futures.cause(failure);
     return cause instanceof RefusedException refused

@@ -3,8 +3,8 @@ package io.quorate.client.recipe;
 import io.quorate.model.Bytes;
 
 /**
- * An ownership, or the place in its queue, was lost. Stop using the protected resource, since another client may own
- * it.
+ * An ownership, or the place in its queue, was lost. Stop using the protected resource, since
+ * another client may own it.
  */
 public final class LostException extends RuntimeException {
   private final Loss why;

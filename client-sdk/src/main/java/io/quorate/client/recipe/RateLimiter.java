@@ -11,12 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Allows a number of calls per window of time for each subject, such as a user or an address, over all processes. A window starts
- * with the subject's first call and is never shorter than configured. A call costs one write, and a denied one also a read.
- * Needs feature level 8. Thread-safe.
+ * Allows a number of calls per window of time for each subject, such as a user or an address, over
+ * all processes. A window starts with the subject's first call and is never shorter than
+ * configured. A call costs one write, and a denied one also a read. Needs feature level 8.
+ * Thread-safe.
  *
- * <p>The count of a subject is the key {@code name/subject}, whose time to live is the window. A count without one
- * receives it with its first denied call.
+ * <p>The count of a subject is the key {@code name/subject}, whose time to live is the window. A
+ * count without one receives it with its first denied call.
  */
 public final class RateLimiter {
   private final KvClient client;
@@ -39,7 +40,10 @@ public final class RateLimiter {
     this.window = NumberOptions.DEFAULT.withTtlIfNew(window);
   }
 
-  /** Counts a call, and returns whether it is allowed. After {@link OutcomeUnknownException} the call may have been counted. */
+  /**
+   * Counts a call, and returns whether it is allowed. After {@link OutcomeUnknownException} the
+   * call may have been counted.
+   */
   public CompletableFuture<Boolean> tryAcquire(Bytes subject) {
     Bytes key = prefix.concat(subject);
     return Futures.publish(
@@ -53,7 +57,10 @@ public final class RateLimiter {
         Futures::cause);
   }
 
-  /** Starts a window for a count that would never end, because a plain put has removed its time to live. */
+  /**
+   * Starts a window for a count that would never end, because a plain put has removed its time to
+   * live.
+   */
   private CompletableFuture<?> requireWindow(Bytes key) {
     PutOptions start =
         PutOptions.DEFAULT.ignoringValue().withTtl(Duration.ofMillis(window.ttlMillis()));

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A semaphore with a fixed number of permits, granted in the order of arrival. {@link FairLock} describes fencing and
- * splits. Each released permit wakes all waiters, so use it for tens of waiters, not thousands. Thread-safe.
+ * A semaphore with a fixed number of permits, granted in the order of arrival. {@link FairLock}
+ * describes fencing and splits. Each released permit wakes all waiters, so use it for tens of
+ * waiters, not thousands. Thread-safe.
  */
 public final class Semaphore {
   /** Maximum number of permits. Each check reads that many keys. */
@@ -32,7 +33,8 @@ public final class Semaphore {
   /**
    * Creates a semaphore.
    *
-   * @param permits 1 to {@link #MAX_PERMITS}; must be the same for all clients, otherwise {@link #acquire} fails
+   * @param permits 1 to {@link #MAX_PERMITS}; must be the same for all clients, otherwise
+   *     {@link #acquire} fails
    */
   public Semaphore(KvClient client, Bytes name, int permits) {
     if (permits < 1 || permits > MAX_PERMITS) {

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Registry of service instances. An instance is listed as long as its session lives. The keys are {@code
- * name/service/instance}. Thread-safe.
+ * Registry of service instances. An instance is listed as long as its session lives. The keys are
+ * {@code name/service/instance}. Thread-safe.
  */
 public final class ServiceRegistry {
   private static final Bytes SLASH = Bytes.utf8("/");
@@ -39,8 +39,9 @@ public final class ServiceRegistry {
   }
 
   /**
-   * Registers an instance. A second registration with the same name replaces the first, whose ownership ends with
-   * {@link Loss#KEY_GONE}. So a restarted instance need not wait until its old lease expires.
+   * Registers an instance. A second registration with the same name replaces the first, whose
+   * ownership ends with {@link Loss#KEY_GONE}. So a restarted instance need not wait until its old
+   * lease expires.
    *
    * @param value data of the instance, for example its address
    */
@@ -59,7 +60,8 @@ public final class ServiceRegistry {
   }
 
   /**
-   * Changes the data of an instance. Fails with {@link LostException} and writes nothing if the registration was lost.
+   * Changes the data of an instance. Fails with {@link LostException} and writes nothing if the
+   * registration was lost.
    */
   public CompletableFuture<Void> update(Held registration, Bytes value) {
     PutOptions underLease = PutOptions.DEFAULT.withLease(registration.session().id());

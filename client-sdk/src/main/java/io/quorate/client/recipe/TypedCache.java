@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link CachedPrefix} of the keys of a typed view. It holds the stored form and decodes on each read, so a value that the codec
- * refuses fails only the reads that return it. Thread-safe.
+ * A {@link CachedPrefix} of the keys of a typed view. It holds the stored form and decodes on each
+ * read, so a value that the codec refuses fails only the reads that return it. Thread-safe.
  */
 public final class TypedCache<K, V> implements AutoCloseable {
   private final TypedView<K, V> view;
@@ -37,7 +37,10 @@ public final class TypedCache<K, V> implements AutoCloseable {
     return stored.view().keys().values().stream().map(view::entry).toList();
   }
 
-  /** Waits until the copy contains every write that was acknowledged before this call. Returns the copy's revision. */
+  /**
+   * Waits until the copy contains every write that was acknowledged before this call. Returns the
+   * copy's revision.
+   */
   public CompletableFuture<Long> sync() {
     return stored.sync();
   }

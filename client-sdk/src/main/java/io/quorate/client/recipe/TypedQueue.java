@@ -52,7 +52,8 @@ public final class TypedQueue<V> {
     /**
      * Decodes the value.
      *
-     * @throws IllegalArgumentException if the codec cannot; the item is still claimed, so that {@link #done} can remove it
+     * @throws IllegalArgumentException if the codec cannot; the item is still claimed, so that
+     *     {@link #done} can remove it
      */
     public V value() {
       return codec.decode(claimed.value());

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * The waiters of one queue. Other keys under its prefix, such as data or the waiters of a longer name, do not count.
- * Immutable.
+ * The waiters of one queue. Other keys under its prefix, such as data or the waiters of a longer
+ * name, do not count. Immutable.
  *
  * @param range contains all waiters
  * @param prefixes prefixes that the id of a waiter follows directly
@@ -25,7 +25,10 @@ record Waiters(KeyRange range, List<Bytes> prefixes) {
   /** Keys per read once a key that is no waiter was found. */
   private static final int PAGE_KEYS = 256;
 
-  /** The lease and a random number, see {@link FairWaitQueue#ownKey}; or only the lease, as in etcd's locks. */
+  /**
+   * The lease and a random number, see {@link FairWaitQueue#ownKey}; or only the lease, as in
+   * etcd's locks.
+   */
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}|-?[0-9a-f]{1,16}");
 
   static Waiters under(Bytes prefix) {

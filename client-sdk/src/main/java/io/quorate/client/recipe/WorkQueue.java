@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Session;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
@@ -21,12 +22,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A first-in, first-out queue of work items. One worker at a time claims an item and deletes it when the work is done.
- * If the worker's session ends before that, another worker can claim the item. So the work on each item is done at
- * least once, and only one worker completes it. Thread-safe.
- * <p>The key of an item is {@code name/} and the revision of the keyspace when it was put. So an item that is put after
- * another was acknowledged comes later in the queue. The key of its claim has the suffix {@code /c}. Each change wakes
- * all waiting workers.
+ * A first-in, first-out queue of work items. One worker at a time claims an item and deletes it
+ * when the work is done. If the worker's session ends before that, another worker can claim the
+ * item. So the work on each item is done at least once, and only one worker completes it.
+ * Thread-safe.
+ *
+ * <p>The key of an item is {@code name/} and the revision of the keyspace when it was put. So an
+ * item that is put after another was acknowledged comes later in the queue. The key of its claim
+ * has the suffix {@code /c}. Each change wakes all waiting workers.
  */
 public final class WorkQueue {
   private static final Bytes CLAIM = Bytes.utf8("/c");
@@ -62,8 +65,8 @@ public final class WorkQueue {
   }
 
   /**
-   * Waits for the first unclaimed item and claims it. The wait ends when the future is cancelled or times out. A {@code
-   * get} on the future that is interrupted or times out cancels it.
+   * Waits for the first unclaimed item and claims it. The wait ends when the future is cancelled or
+   * times out. A {@code get} on the future that is interrupted or times out cancels it.
    *
    * @return fails with {@link LostException} if the session ends first
    */
@@ -94,7 +97,7 @@ public final class WorkQueue {
     CancellingFuture<T> taken = new CancellingFuture<>();
     Session.Reliance registration = session.relied(
         why -> taken.completeExceptionally(IdempotentRetry.lost(client, why, prefix)));
-    var unused = taken.whenComplete((item, failure) -> registration.close());
+    Futures.onComplete(taken, (item, failure) -> registration.close());
     new ConditionWaiter<>(
             client,
             () -> check(session, prefix, 0).thenApply(seen -> seen.map(wrap)),
@@ -192,14 +195,17 @@ public final class WorkQueue {
       return item.value();
     }
 
-    /** Returns the claim. Its token fences the work on the item. To release it makes the item available to others. */
+    /**
+     * Returns the claim. Its token fences the work on the item. To release it makes the item
+     * available to others.
+     */
     public Held claim() {
       return claim;
     }
 
     /**
-     * Deletes the item after the work is done. Fails with {@link LostException} if the claim was lost, since another
-     * worker may process the item.
+     * Deletes the item after the work is done. Fails with {@link LostException} if the claim was
+     * lost, since another worker may process the item.
      */
     public CompletableFuture<Void> done() {
       return IdempotentRetry.retryWhileTemporary(
@@ -221,7 +227,7 @@ public final class WorkQueue {
     }
 
     void giveBack() {
-      var unused = claim.release();
+      Futures.ignore(claim.release());
     }
 
     /** Releases the claim. Unless {@link #done} was called, others can claim the item. */

@@ -6,14 +6,18 @@ import java.util.Optional;
 /**
  * How an address is reached, and how that follows from the results of probes. Pure.
  *
- * @param relay address of the process that forwards the calls; empty if they go to the address itself
+ * @param relay address of the process that forwards the calls; empty if they go to the address
+ *     itself
  * @param failedRounds consecutive rounds in which no probe had a response
- * @param directRounds consecutive rounds in which the address itself responded, while a relay was in use
+ * @param directRounds consecutive rounds in which the address itself responded, while a relay was
+ *     in use
  */
 record Path(Optional<String> relay, int failedRounds, int directRounds) {
   static final Path DIRECT = new Path(Optional.empty(), 0, 0);
 
-  /** Each change of the path resets the open streams, so a link that flaps must not be used at once. */
+  /**
+   * Each change of the path resets the open streams, so a link that flaps must not be used at once.
+   */
   private static final int ROUNDS_BEFORE_RETURN = 3;
 
   private static final int ROUNDS_BEFORE_UNREACHABLE = 2;

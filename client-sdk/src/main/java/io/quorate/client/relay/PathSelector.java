@@ -2,6 +2,7 @@ package io.quorate.client.relay;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ManagedChannel;
+import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses for each address whether calls go to it directly or through a relay. It sends nothing while all connections work. Owned by a
- * channel factory. Thread-safe, never blocks.
+ * Chooses for each address whether calls go to it directly or through a relay. It sends nothing
+ * while all connections work. Owned by a channel factory. Thread-safe, never blocks.
  */
 /*
  * A suspect address is probed in rounds: first through relays, then directly. A relay is used only if the address has responded
@@ -35,7 +36,10 @@ public final class PathSelector implements AutoCloseable {
   private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration DIRECT_TIMEOUT_MIN = Duration.ofSeconds(1);
 
-  /** The direct probe may take this many times as long as the relayed one, so that distance and load do not look like a cut. */
+  /**
+   * The direct probe may take this many times as long as the relayed one, so that distance and load
+   * do not look like a cut.
+   */
   private static final int DIRECT_TIMEOUT_FACTOR = 3;
 
   /** The search for an address ends when no caller has needed it for this long. */
@@ -60,7 +64,10 @@ public final class PathSelector implements AutoCloseable {
     this.probes = probes;
   }
 
-  /** Opens a channel that follows the path to the address. The address also becomes a candidate for a relay. */
+  /**
+   * Opens a channel that follows the path to the address. The address also becomes a candidate for
+   * a relay.
+   */
   public ManagedChannel open(String address, Dialer dialer) {
     addCandidate(address);
     SwitchingChannel channel = new SwitchingChannel(this, address, dialer);
@@ -69,7 +76,10 @@ public final class PathSelector implements AutoCloseable {
     return channel;
   }
 
-  /** Adds the address of a process that may serve as a relay. One that cannot is found out by its probe. */
+  /**
+   * Adds the address of a process that may serve as a relay. One that cannot is found out by its
+   * probe.
+   */
   public void addCandidate(String address) {
     synchronized (candidates) {
       candidates.remove(address);
@@ -80,7 +90,10 @@ public final class PathSelector implements AutoCloseable {
     }
   }
 
-  /** Reports that the address is needed and may not be reachable. Starts to probe it, unless that has begun. */
+  /**
+   * Reports that the address is needed and may not be reachable. Starts to probe it, unless that
+   * has begun.
+   */
   public void suspect(String address) {
     Search fresh = new Search(address);
     Search running = searches.putIfAbsent(address, fresh);
@@ -91,7 +104,10 @@ public final class PathSelector implements AutoCloseable {
     }
   }
 
-  /** Returns the addresses that respond neither directly nor through a relay, each with the time since it became suspect. */
+  /**
+   * Returns the addresses that respond neither directly nor through a relay, each with the time
+   * since it became suspect.
+   */
   public Map<String, Duration> unreachable() {
     long now = System.nanoTime();
     return searches.values().stream()
@@ -121,7 +137,10 @@ public final class PathSelector implements AutoCloseable {
     }
   }
 
-  /** Returns whether the first probes of the address are still running, or its calls are just resuming on a new path. */
+  /**
+   * Returns whether the first probes of the address are still running, or its calls are just
+   * resuming on a new path.
+   */
   public boolean isRerouting(String address) {
     Search search = searches.get(address);
     return search != null
@@ -152,7 +171,8 @@ public final class PathSelector implements AutoCloseable {
 
   void later(Duration delay, Runnable task) {
     try {
-      var unused = loop.schedule(
+      Futures.schedule(
+          loop,
           () -> {
             if (!closed) {
               task.run();
@@ -165,7 +185,9 @@ public final class PathSelector implements AutoCloseable {
     }
   }
 
-  /** Returns some candidates at random, so that the callers of a broken link spread over the relays. */
+  /**
+   * Returns some candidates at random, so that the callers of a broken link spread over the relays.
+   */
   private List<String> drawRelays(String target) {
     List<String> all;
     synchronized (candidates) {
@@ -183,7 +205,9 @@ public final class PathSelector implements AutoCloseable {
     closed = true;
   }
 
-  /** The probes of one address, until it responds directly again. Its steps run one after the other. */
+  /**
+   * The probes of one address, until it responds directly again. Its steps run one after the other.
+   */
   private final class Search {
     private final String address;
     private final long beganNanos = System.nanoTime();
@@ -197,7 +221,7 @@ public final class PathSelector implements AutoCloseable {
 
     void round() {
       long began = System.nanoTime();
-      var unused = firstWorking(path.relay().stream().toList())
+      Futures.ignore(firstWorking(path.relay().stream().toList())
           .thenCompose(kept -> kept.isPresent()
               ? CompletableFuture.completedFuture(kept)
               : firstWorking(drawRelays(address)))
@@ -212,7 +236,7 @@ public final class PathSelector implements AutoCloseable {
             LOG.warn("probe failed: address={}", address, failure);
             return Path.DIRECT;
           })
-          .thenAccept(next -> later(Duration.ZERO, () -> endRound(next)));
+          .thenAccept(next -> later(Duration.ZERO, () -> endRound(next))));
     }
 
     private CompletableFuture<Optional<String>> firstWorking(List<String> relays) {
@@ -222,7 +246,7 @@ public final class PathSelector implements AutoCloseable {
           .map(relay -> probe(address, relay, RELAY_TIMEOUT)
               .thenApply(responded -> responded && first.complete(relay)))
           .toArray(CompletableFuture<?>[]::new);
-      var unused = CompletableFuture.allOf(all).thenRun(() -> first.complete(Optional.empty()));
+      Futures.ignore(CompletableFuture.allOf(all).thenRun(() -> first.complete(Optional.empty())));
       return first;
     }
 

@@ -11,8 +11,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
 /**
- * Makes the calls of a channel to a relay go on to the target. It must be the interceptor next to the transport, so that the others see
- * the real method. Thread-safe.
+ * Makes the calls of a channel to a relay go on to the target. It must be the interceptor next to
+ * the transport, so that the others see the real method. Thread-safe.
  *
  * @param target {@code host:port}
  */
@@ -26,7 +26,10 @@ public record RelayInterceptor(String target) implements ClientInterceptor {
     return new RelayedCall<>(next.newCall(forward, options), method, target, next.authority());
   }
 
-  /** Is ready only when the relay has reached the target. Callers report a request that they have not sent as certainly not done. */
+  /**
+   * Is ready only when the relay has reached the target. Callers report a request that they have
+   * not sent as certainly not done.
+   */
   private static final class RelayedCall<Q, A> extends SimpleForwardingClientCall<Q, A> {
     private final MethodDescriptor<Q, A> method;
     private final String target;

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A channel that follows the path to its address. A change of the path ends the open calls with {@code UNAVAILABLE}, as a reset of
- * their connection would. Owned by the caller that opened it. Thread-safe.
+ * A channel that follows the path to its address. A change of the path ends the open calls with
+ * {@code UNAVAILABLE}, as a reset of their connection would. Owned by the caller that opened it.
+ * Thread-safe.
  */
 final class SwitchingChannel extends ManagedChannel {
   /** A connection that takes longer starts the search for a relay. */

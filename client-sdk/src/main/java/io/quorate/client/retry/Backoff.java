@@ -3,7 +3,8 @@ package io.quorate.client.retry;
 import io.quorate.api.Api;
 
 /**
- * Exponential backoff with jitter, so that callers that failed together do not retry together. Pure.
+ * Exponential backoff with jitter, so that callers that failed together do not retry together.
+ * Pure.
  *
  * @param minMillis first delay, 1 or more
  * @param maxMillis maximum delay, up to one hour

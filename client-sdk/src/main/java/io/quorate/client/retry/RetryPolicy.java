@@ -7,21 +7,24 @@ import io.quorate.client.retry.Decision.Verdict;
 import io.quorate.model.RegionError;
 
 /**
- * Decides what to do after a failed attempt. Pure: remaining time and jitter are arguments, and the caller executes the
- * delay.
- * <p>A write that may have been executed is retried only with its idempotency key, and never reported as not done.
- * Without a key, or after the deadline, it ends as {@link Verdict#UNKNOWN}.
+ * Decides what to do after a failed attempt. Pure: remaining time and jitter are arguments, and the
+ * caller executes the delay.
+ *
+ * <p>A write that may have been executed is retried only with its idempotency key, and never
+ * reported as not done. Without a key, or after the deadline, it ends as {@link Verdict#UNKNOWN}.
  *
  * @param routing delays while a region has no leader or is changing
  * @param trouble delays while a store is unreachable, busy or does not respond
- * @param quickRetries maximum number of immediate retries after responses that contain the new route
+ * @param quickRetries maximum number of immediate retries after responses that contain the new
+ *     route
  */
 @Api
 public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
   private static final int MISDIRECTIONS_MAX = 5;
 
   /**
-   * Returns the defaults: delays of 2 to 100 ms for routing and 5 to 250 ms for unavailable stores, 3 quick retries.
+   * Returns the defaults: delays of 2 to 100 ms for routing and 5 to 250 ms for unavailable stores,
+   * 3 quick retries.
    */
   public static RetryPolicy defaults() {
     return new RetryPolicy(new Backoff(2, 100), new Backoff(5, 250), 3);

@@ -3,6 +3,7 @@ package io.quorate.client.route;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.RegionListing;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -21,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the current routing table and loads missing routes from PD. Concurrent requests share one lookup, and lookups
- * have a minimum distance. Owned by a client. Thread-safe.
+ * Holds the current routing table and loads missing routes from PD. Concurrent requests share one
+ * lookup, and lookups have a minimum distance. Owned by a client. Thread-safe.
  */
 public final class RegionDirectory implements AutoCloseable {
   private static final int LOOKUP_REGIONS_MAX = 1024;
@@ -132,7 +133,8 @@ public final class RegionDirectory implements AutoCloseable {
   /**
    * Subscribes to all regions and their changes.
    *
-   * @deprecated a client finds changed regions by errors and lookups, which cost PD nothing while the client is idle
+   * @deprecated a client finds changed regions by errors and lookups, which cost PD nothing while
+   *     the client is idle
    */
   @Deprecated
   public synchronized void startPush() {
@@ -189,7 +191,7 @@ public final class RegionDirectory implements AutoCloseable {
         + ThreadLocalRandom.current().nextLong(PAUSE_NANOS_MIN)
         - (System.nanoTime() - lastEndNanos);
     if (lookedUp && pause > 0) {
-      var unused = loop.schedule(this::sendQueued, pause, TimeUnit.NANOSECONDS);
+      Futures.schedule(loop, this::sendQueued, pause, TimeUnit.NANOSECONDS);
     } else {
       sendQueued();
     }
@@ -206,9 +208,9 @@ public final class RegionDirectory implements AutoCloseable {
       queued = null;
     }
     onLookup.run();
-    var unused = placement
-        .lookup(KeyRange.of(lookup.from, Bytes.EMPTY), LOOKUP_REGIONS_MAX)
-        .whenComplete((listing, failure) -> end(lookup, listing, failure));
+    Futures.onComplete(
+        placement.lookup(KeyRange.of(lookup.from, Bytes.EMPTY), LOOKUP_REGIONS_MAX),
+        (listing, failure) -> end(lookup, listing, failure));
   }
 
   private void end(Lookup lookup, @Nullable RegionListing listing, @Nullable Throwable failure) {
@@ -230,7 +232,10 @@ public final class RegionDirectory implements AutoCloseable {
     }
   }
 
-  /** Updates the routes from the error of a request, which was sent to the peer by the route if they are known. */
+  /**
+   * Updates the routes from the error of a request, which was sent to the peer by the route if they
+   * are known.
+   */
   public void learn(RegionError error, @Nullable Route route, @Nullable Peer peer) {
     if (error instanceof RegionError.EpochMismatch mismatch) {
       learn(mismatch.current());

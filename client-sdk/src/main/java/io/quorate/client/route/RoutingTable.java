@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Immutable map from keys to routes. Its ranges are sorted and do not overlap, with gaps where no region is known. A
- * change creates a new table, so readers need no lock.
+ * Immutable map from keys to routes. Its ranges are sorted and do not overlap, with gaps where no
+ * region is known. A change creates a new table, so readers need no lock.
  */
 public final class RoutingTable {
   public static final RoutingTable EMPTY = new RoutingTable(new Route[0]);
@@ -51,7 +51,9 @@ public final class RoutingTable {
     return at < 0 ? Bytes.EMPTY : routes[at].region().range().end();
   }
 
-  /** Splits a range at region boundaries, in key order. Parts without a known region have no route. */
+  /**
+   * Splits a range at region boundaries, in key order. Parts without a known region have no route.
+   */
   public List<Piece> split(KeyRange range) {
     List<Piece> pieces = new ArrayList<>();
     if (range.isEmpty()) {
@@ -149,8 +151,8 @@ public final class RoutingTable {
   }
 
   /**
-   * Keeps the known leader if the new route has none, or none from a newer term. The known leader may come from the
-   * region itself, which learns of changes before PD.
+   * Keeps the known leader if the new route has none, or none from a newer term. The known leader
+   * may come from the region itself, which learns of changes before PD.
    */
   private static boolean keepsLeader(Route old, Route fresh) {
     Peer leader = old.leader();

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Finds the stores that lead regions and work for others, but that this client reaches neither directly nor through a relay. A store
- * that is down is not among them: its regions elect other leaders. Thread-safe.
+ * Finds the stores that lead regions and work for others, but that this client reaches neither
+ * directly nor through a relay. A store that is down is not among them: its regions elect other
+ * leaders. Thread-safe.
  *
  * @hidden
  */
@@ -24,7 +25,10 @@ import java.util.stream.Stream;
 public record UnreachableLeaders(PlacementClient placement, ChannelFactory channels) {
   private static final Duration HEARTBEAT_AGE_MAX = Duration.ofSeconds(5);
 
-  /** Starts to probe the links to PD's members. Afterwards {@link #isReroutingPlacement} is true until the probes have a result. */
+  /**
+   * Starts to probe the links to PD's members. Afterwards {@link #isReroutingPlacement} is true
+   * until the probes have a result.
+   */
   public void suspectPlacement() {
     channels.paths().ifPresent(paths -> placementAddresses().forEach(paths::suspectIfUsed));
   }
@@ -43,7 +47,10 @@ public record UnreachableLeaders(PlacementClient placement, ChannelFactory chann
             channels.isPeer() ? PlacementTraffic.peerAddress(member) : member.getAddress());
   }
 
-  /** Returns the ids of these stores. Sends nothing while all connections work. Fails if PD does not respond. */
+  /**
+   * Returns the ids of these stores. Sends nothing while all connections work. Fails if PD does not
+   * respond.
+   */
   public CompletableFuture<List<Long>> find() {
     Optional<PathSelector> paths = channels.paths();
     if (paths.isEmpty() || paths.get().unreachable().isEmpty()) {
@@ -62,7 +69,10 @@ public record UnreachableLeaders(PlacementClient placement, ChannelFactory chann
     });
   }
 
-  /** Returns whether PD has received a heartbeat lately, and after the store became unreachable here. */
+  /**
+   * Returns whether PD has received a heartbeat lately, and after the store became unreachable
+   * here.
+   */
   private static boolean leadsWhileUnreachable(StoreStatus store, Duration unreachableFor) {
     return store.getStats().getLeaderCount() > 0
         && !store.getStats().getStopping()

@@ -1,4 +1,7 @@
-/** Routes from keys to regions and their leaders: an immutable table, and the directory that updates it. */
+/**
+ * Routes from keys to regions and their leaders: an immutable table, and the directory that updates
+ * it.
+ */
 @Internal
 @NullMarked
 package io.quorate.client.route;

@@ -22,7 +22,10 @@ public final class ClientParts {
     return new SystemTokens(((Credentials.Member) proof).key());
   }
 
-  /** The PD client gets a shorter timeout than a request, so that a request can still report why it failed. */
+  /**
+   * The PD client gets a shorter timeout than a request, so that a request can still report why it
+   * failed.
+   */
   public static PlacementClientConfig placementConfig(ClientConfig config, long clientId) {
     Duration request = config.requestTimeout().multipliedBy(9).dividedBy(10);
     Duration attempt = config.attemptTimeout().compareTo(PLACEMENT_ATTEMPT_MIN) < 0

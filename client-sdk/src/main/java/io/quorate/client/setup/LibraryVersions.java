@@ -3,7 +3,10 @@ package io.quorate.client.setup;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Checks that the application's gRPC and protobuf are versions that the client works with. Stateless. */
+/**
+ * Checks that the application's gRPC and protobuf are versions that the client works with.
+ * Stateless.
+ */
 public final class LibraryVersions {
   private LibraryVersions() {}
 
@@ -15,7 +18,10 @@ public final class LibraryVersions {
     }
   }
 
-  /** Returns what is wrong. Tests for classes, since manifests are missing in merged jars and on the module path. */
+  /**
+   * Returns what is wrong. Tests for classes, since manifests are missing in merged jars and on the
+   * module path.
+   */
   static Optional<String> problem(Predicate<String> exists) {
     // The first class was added in 1.58, and the second one replaces it from 1.59 on.
     if (!exists.test("io.grpc.LoadBalancer$ErrorPicker")

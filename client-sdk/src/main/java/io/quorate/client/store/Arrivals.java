@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands requests from their callers to a connection's loop without locks, and limits the memory of those that have not
- * ended. Thread-safe.
+ * Hands requests from their callers to a connection's loop without locks, and limits the memory of
+ * those that have not ended. Thread-safe.
  */
 final class Arrivals {
   static final long MAX_BYTES = 64 << 20;

@@ -7,7 +7,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the requests that one client has in flight to all stores. Its connections share it. Thread-safe.
+ * Counts the requests that one client has in flight to all stores. Its connections share it.
+ * Thread-safe.
  *
  * @hidden
  */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Collects callbacks that must not run on the I/O thread, and passes them to the executor together. So a batch of
- * responses costs one thread switch. Owned by a connection and confined to its loop.
+ * Collects callbacks that must not run on the I/O thread, and passes them to the executor together.
+ * So a batch of responses costs one thread switch. Owned by a connection and confined to its loop.
  *
  * @hidden
  */

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a task at the earliest of the requested times, and forgets the later ones. So many requests share one scheduled
- * task. Confined to the loop.
+ * Runs a task at the earliest of the requested times, and forgets the later ones. So many requests
+ * share one scheduled task. Confined to the loop.
  */
 final class EarliestTimer {
   private final ScheduledExecutorService loop;

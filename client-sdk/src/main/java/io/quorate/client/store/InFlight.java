@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps request ids to sent requests. Ids are assigned so that each has its own slot, and are never reused. Confined to
- * the connection's loop.
+ * Maps request ids to sent requests. Ids are assigned so that each has its own slot, and are never
+ * reused. Confined to the connection's loop.
  */
 final class InFlight {
   private final @Nullable StoreCall[] slots;

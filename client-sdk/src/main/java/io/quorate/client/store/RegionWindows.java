@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Holds back the requests of a burst, so that a store receives only as many as it can finish soon. Each region has its
- * own window: one without a leader does not hold up the others. The time is an argument. Confined to the connection's
- * loop, except for {@link #isOverloaded}.
+ * Holds back the requests of a burst, so that a store receives only as many as it can finish soon.
+ * Each region has its own window: one without a leader does not hold up the others. The time is an
+ * argument. Confined to the connection's loop, except for {@link #isOverloaded}.
  */
 final class RegionWindows {
   static final int WINDOW_REQUESTS = 1024;
@@ -24,7 +24,10 @@ final class RegionWindows {
     private final long region;
     private final ArrayDeque<StoreCall> held = new ArrayDeque<>(0);
 
-    /** After a split or an election, all held requests are redirected. None has the time to wait twice. */
+    /**
+     * After a split or an election, all held requests are redirected. None has the time to wait
+     * twice.
+     */
     private final ArrayDeque<StoreCall> retries = new ArrayDeque<>(0);
 
     private final QueueLimit queueLimit = new QueueLimit();
@@ -85,7 +88,9 @@ final class RegionWindows {
     return true;
   }
 
-  /** Returns whether the request is a new one for a region whose queue is kept short. Thread-safe. */
+  /**
+   * Returns whether the request is a new one for a region whose queue is kept short. Thread-safe.
+   */
   boolean isOverloaded(StoreCall call, long now) {
     Window window = windows.get(call.regionId());
     return window != null
@@ -121,7 +126,10 @@ final class RegionWindows {
     }
   }
 
-  /** Called when an attempt that was passed on has ended. Passes on the requests for which there is room now. */
+  /**
+   * Called when an attempt that was passed on has ended. Passes on the requests for which there is
+   * room now.
+   */
   void ended(StoreCall call, long now) {
     Window window = call.window;
     if (window == null) {
@@ -156,7 +164,10 @@ final class RegionWindows {
     }
   }
 
-  /** Gives up the held requests whose deadline has passed. Returns the time until the next deadline, or {@link Long#MAX_VALUE}. */
+  /**
+   * Gives up the held requests whose deadline has passed. Returns the time until the next deadline,
+   * or {@link Long#MAX_VALUE}.
+   */
   long expire(long now) {
     windows.values().removeIf(window -> window.isUnused(now));
     long next = Long.MAX_VALUE;

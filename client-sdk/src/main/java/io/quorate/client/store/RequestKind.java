@@ -1,6 +1,9 @@
 package io.quorate.client.store;
 
-/** Kinds of requests that {@link SendPolicy} treats separately, since their round trips differ severalfold. */
+/**
+ * Kinds of requests that {@link SendPolicy} treats separately, since their round trips differ
+ * severalfold.
+ */
 enum RequestKind {
   GET,
   PUT,

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Paces a client's retries after a store was busy: 1,000 a second, and one more for ten successes. The time is
- * an argument. Thread-safe.
+ * Paces a client's retries after a store was busy: 1,000 a second, and one more for ten successes.
+ * The time is an argument. Thread-safe.
  *
  * @hidden
  */
@@ -41,7 +41,10 @@ public final class RetryBudget {
         : new Decision.GiveUp(Decision.Verdict.BUSY, reason);
   }
 
-  /** Returns the nanoseconds until the next retry may start. Its turn is reserved only if it lies before the deadline. */
+  /**
+   * Returns the nanoseconds until the next retry may start. Its turn is reserved only if it lies
+   * before the deadline.
+   */
   synchronized long reserve(long now, long deadline) {
     retries.add(successes.sumThenReset() * RETRIES_PER_SUCCESS);
     long wait = retries.delay(now);

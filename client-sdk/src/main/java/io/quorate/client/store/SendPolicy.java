@@ -4,19 +4,23 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Decides whether gets and puts for a busy store wait for others, so that they share a message (decision 35). The time
- * is an argument. Confined to the connection's loop.
+ * Decides whether gets and puts for a busy store wait for others, so that they share a message
+ * (decision 35). The time is an argument. Confined to the connection's loop.
  *
- * <p>Clients that send the next request after each response preserve the sizes of messages. Where the responses of one
- * message lead to requests for several stores, messages become ever smaller. So a message must carry as many requests
- * as the client has in flight to all stores, or wait for the responses of its own store. A client of one store
- * delays nothing: its messages stay large, and it would be idle while the store works.
+ * <p>Clients that send the next request after each response preserve the sizes of messages. Where
+ * the responses of one message lead to requests for several stores, messages become ever smaller.
+ * So a message must carry as many requests as the client has in flight to all stores, or wait for
+ * the responses of its own store. A client of one store delays nothing: its messages stay large,
+ * and it would be idle while the store works.
  */
 final class SendPolicy {
   /** With fewer requests of a kind, waiting or in flight, none is delayed. */
   static final int MANY = 8;
 
-  /** One request in flight delays fewer than this many others: it may wait for a lock or an election. */
+  /**
+   * One request in flight delays fewer than this many others: it may wait for a lock or an
+   * election.
+   */
   static final int DELAYED_PER_REQUEST = 8;
 
   /** The requests of one kind. */
@@ -37,7 +41,10 @@ final class SendPolicy {
       inFlightOfClient.addAndGet(requests);
     }
 
-    /** Returns how long the waiting requests may still wait; {@link Long#MAX_VALUE} if there are none. */
+    /**
+     * Returns how long the waiting requests may still wait; {@link Long#MAX_VALUE} if there are
+     * none.
+     */
     long delayNanos(long nowNanos) {
       if (waiting == 0) {
         return Long.MAX_VALUE;
@@ -107,8 +114,8 @@ final class SendPolicy {
   }
 
   /**
-   * Returns for how long the waiting requests are delayed at most; 0 to send them now. If one of them is sent, the
-   * others share its message.
+   * Returns for how long the waiting requests are delayed at most; 0 to send them now. If one of
+   * them is sent, the others share its message.
    */
   long delayNanos(long nowNanos) {
     if (!busy

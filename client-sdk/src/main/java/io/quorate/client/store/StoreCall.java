@@ -7,9 +7,10 @@ import io.quorate.proto.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on a {@link StoreConnection}. Between {@code submit} and the call of {@link #answered} or {@link #failed}
- * it belongs to the connection, whose loop calls all its methods. Exactly one of the two is called once per submission.
- * After that it may be submitted again.
+ * One request on a {@link StoreConnection}. Between {@code submit} and the call of
+ * {@link #answered} or {@link #failed} it belongs to the connection, whose loop calls all its
+ * methods. Exactly one of the two is called once per submission. After that it may be submitted
+ * again.
  *
  * @hidden
  */
@@ -72,7 +73,9 @@ public abstract class StoreCall {
   /** Returns the estimated size of the message in bytes. */
   protected abstract int sizeBytes();
 
-  /** Returns whether the request reads a single key. Such requests may wait for others for a moment. */
+  /**
+   * Returns whether the request reads a single key. Such requests may wait for others for a moment.
+   */
   protected boolean isGet() {
     return false;
   }

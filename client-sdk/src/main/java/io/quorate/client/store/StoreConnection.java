@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.quorate.api.Internal;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.transport.LoopChannel;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.RequestBatch;
@@ -27,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream of a client to one store. Owned by the client that opened it. {@link #submit} and {@link #close} are
- * thread-safe. Everything else is confined to the channel's loop.
+ * The stream of a client to one store. Owned by the client that opened it. {@link #submit} and
+ * {@link #close} are thread-safe. Everything else is confined to the channel's loop.
  *
  * @hidden
  */
@@ -46,7 +47,10 @@ public final class StoreConnection implements AutoCloseable {
   /** About the time in which the other replicas elect new leaders. */
   private static final long AVOID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Pause between two scans for deadlines, for each request. A scan at every deadline would take quadratic time. */
+  /**
+   * Pause between two scans for deadlines, for each request. A scan at every deadline would take
+   * quadratic time.
+   */
   private static final long SCAN_PAUSE_NANOS = 500;
 
   private static final int MESSAGES_REQUESTED = 1024;
@@ -61,8 +65,8 @@ public final class StoreConnection implements AutoCloseable {
   private final Arrivals arrivals;
   private final AtomicBoolean woken = new AtomicBoolean();
   /**
-   * Cause of the last disconnection in the log, to avoid repeated lines. Reset by the next response. Confined to the
-   * loop.
+   * Cause of the last disconnection in the log, to avoid repeated lines. Reset by the next
+   * response. Confined to the loop.
    */
   private @Nullable String lastLoggedCause;
 
@@ -135,8 +139,8 @@ public final class StoreConnection implements AutoCloseable {
   }
 
   /**
-   * Submits a request. Its response or failure is handled on the loop. Only a request above a limit fails
-   * immediately, on the caller's thread.
+   * Submits a request. Its response or failure is handled on the loop. Only a request above a limit
+   * fails immediately, on the caller's thread.
    */
   public void submit(StoreCall call) {
     if (arrivals.isLoopBehind() && windows.isOverloaded(call, System.nanoTime())) {
@@ -226,7 +230,9 @@ public final class StoreConnection implements AutoCloseable {
     windows.ended(call, now);
   }
 
-  /** Fails the held requests that cannot finish in time, and completes the calls that have ended. */
+  /**
+   * Fails the held requests that cannot finish in time, and completes the calls that have ended.
+   */
   private void deliver() {
     for (StoreCall call : windows.takeLate()) {
       arrivals.ended(call);
@@ -235,7 +241,10 @@ public final class StoreConnection implements AutoCloseable {
     deliveries.flush();
   }
 
-  /** Returns whether the connection has failed a moment ago, so that another replica is a better choice. Thread-safe. */
+  /**
+   * Returns whether the connection has failed a moment ago, so that another replica is a better
+   * choice. Thread-safe.
+   */
   public boolean hasJustFailed(long nowNanos) {
     return nowNanos - avoidedUntilNanos < 0;
   }
@@ -253,7 +262,8 @@ public final class StoreConnection implements AutoCloseable {
     stream = opening;
     opening.start(new Listener(ownGeneration), new Metadata());
     opening.request(MESSAGES_REQUESTED);
-    var unused = loop.schedule(
+    Futures.schedule(
+        loop,
         () -> {
           if (ownGeneration == generation && !connected) {
             broken("no connection within " + limits.connectTimeout().toMillis() + " ms");

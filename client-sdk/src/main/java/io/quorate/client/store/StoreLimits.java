@@ -6,12 +6,14 @@ import java.time.Duration;
 /**
  * Limits of the connection to one store.
  *
- * @param maxInFlight maximum number of sent requests, 1 to 1,048,576; further ones wait until their deadline, in at most 64 MiB
+ * @param maxInFlight maximum number of sent requests, 1 to 1,048,576; further ones wait until their
+ *     deadline, in at most 64 MiB
  * @param maxBatchRequests maximum number of requests per message
  * @param maxBatchBytes maximum size of a message, unless a single request is larger
  * @param connectTimeout maximum time to establish a connection
  * @param reconnectPause delay before the next attempt to connect after a failure
- * @param maxGetDelay maximum time for which a read of one key waits to share a message to a busy store; 0 disables it
+ * @param maxGetDelay maximum time for which a read of one key waits to share a message to a busy
+ *     store; 0 disables it
  * @param maxPutDelay the same for a put
  */
 @Api
@@ -58,8 +60,8 @@ public record StoreLimits(
   }
 
   /**
-   * Returns the defaults: 8,192 requests in flight, batches of 512 requests or 1 MiB, 1 s to connect, 20 ms between
-   * attempts, delays of at most 2 ms for gets and 10 ms for puts.
+   * Returns the defaults: 8,192 requests in flight, batches of 512 requests or 1 MiB, 1 s to
+   * connect, 20 ms between attempts, delays of at most 2 ms for gets and 10 ms for puts.
    */
   public static StoreLimits defaults() {
     return new StoreLimits(8192, 512, 1 << 20, Duration.ofSeconds(1), Duration.ofMillis(20));

@@ -12,7 +12,10 @@ import io.quorate.trace.RequestTracer;
 public final class ConfiguredTracer {
   private ConfiguredTracer() {}
 
-  /** What OpenTelemetry is configured for in this process; makes no spans if that is nothing, or if its API is not there. */
+  /**
+   * What OpenTelemetry is configured for in this process; makes no spans if that is nothing, or if
+   * its API is not there.
+   */
   public static RequestTracer get() {
     try {
       return OpenTelemetryTracer.global();

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Spans of OpenTelemetry. Needs {@code opentelemetry-api}, which is an optional dependency. Thread-safe. */
+/**
+ * Spans of OpenTelemetry. Needs {@code opentelemetry-api}, which is an optional dependency.
+ * Thread-safe.
+ */
 @Api
 public final class OpenTelemetryTracer implements RequestTracer {
   private static final String SCOPE = "io.quorate";
@@ -50,7 +53,10 @@ public final class OpenTelemetryTracer implements RequestTracer {
         : new OpenTelemetryTracer(telemetry.getTracer(SCOPE));
   }
 
-  /** What the process is configured for, for example by OpenTelemetry's Java agent; makes no spans if that is nothing. */
+  /**
+   * What the process is configured for, for example by OpenTelemetry's Java agent; makes no spans
+   * if that is nothing.
+   */
   public static RequestTracer global() {
     // Without either, get() would set the global one, and the program could no longer do so.
     return GlobalOpenTelemetry.isSet() || hasAgent() ? of(GlobalOpenTelemetry.get()) : NONE;

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that a connection comes from a host that its certificate names, as etcd's peer port does. Looks up names on threads of its
- * own. Thread-safe; never blocks.
+ * Checks that a connection comes from a host that its certificate names, as etcd's peer port does.
+ * Looks up names on threads of its own. Thread-safe; never blocks.
  */
 final class AddressCheck {
   private static final int THREADS = 8;
@@ -34,7 +34,10 @@ final class AddressCheck {
     return threads;
   }
 
-  /** Completes with false also if the lookups take too long, or too many are waiting. A certificate without hosts is valid everywhere. */
+  /**
+   * Completes with false also if the lookups take too long, or too many are waiting. A certificate
+   * without hosts is valid everywhere.
+   */
   static CompletableFuture<Boolean> matches(CertificateHosts hosts, InetAddress caller) {
     boolean listed = hosts.isEmpty() || hosts.contains(caller);
     if (listed || hosts.names().isEmpty()) {
@@ -48,7 +51,9 @@ final class AddressCheck {
     }
   }
 
-  /** The reverse lookup comes first, since a certificate may list many names that do not resolve. */
+  /**
+   * The reverse lookup comes first, since a certificate may list many names that do not resolve.
+   */
   private static boolean resolvesTo(CertificateHosts hosts, InetAddress caller) {
     String reverse = caller.getCanonicalHostName();
     return (!reverse.equals(caller.getHostAddress()) && hosts.matchesReverse(reverse))

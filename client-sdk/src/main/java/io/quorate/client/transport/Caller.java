@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The access of one connection. It is checked as a peer only on demand, so that clients cause no DNS lookups. Thread-safe; never
- * blocks.
+ * The access of one connection. It is checked as a peer only on demand, so that clients cause no
+ * DNS lookups. Thread-safe; never blocks.
  */
 final class Caller implements ConnectionAccess {
   private static final Status CHECKING = Status.UNAVAILABLE.withDescription(

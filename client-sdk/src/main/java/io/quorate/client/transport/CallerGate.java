@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorate.concurrent.Futures;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -14,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back a connection after its handshake until its caller is accepted, then removes itself. The connection does not read
- * meanwhile. Owned by its connection and runs on its event loop.
+ * Holds back a connection after its handshake until its caller is accepted, then removes itself.
+ * The connection does not read meanwhile. Owned by its connection and runs on its event loop.
  */
 final class CallerGate extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(CallerGate.class);
@@ -23,7 +24,9 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
   private final Function<Channel, CompletableFuture<Optional<String>>> check;
   private final Deque<Object> received = new ArrayDeque<>();
 
-  /** @param check completes in bounded time with the reason for a refusal; empty if there is none */
+  /**
+   * @param check completes in bounded time with the reason for a refusal; empty if there is none
+   */
   CallerGate(Function<Channel, CompletableFuture<Optional<String>>> check) {
     this.check = check;
   }
@@ -40,10 +43,11 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
       return;
     }
     ctx.channel().config().setAutoRead(false);
-    var unused = refusal.whenCompleteAsync(
+    Futures.onComplete(
+        refusal,
+        ctx.executor(),
         (found, failure) ->
-            decide(ctx, handshake, failure == null ? found : Optional.of(failure.toString())),
-        ctx.executor());
+            decide(ctx, handshake, failure == null ? found : Optional.of(failure.toString())));
   }
 
   private void decide(ChannelHandlerContext ctx, Object handshake, Optional<String> refusal) {
@@ -56,7 +60,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
           ctx.channel().remoteAddress(),
           ctx.channel().localAddress(),
           refusal.get());
-      var unused = ctx.close();
+      ChannelFutures.ignore(ctx.close());
       return;
     }
     ctx.fireUserEventTriggered(handshake);

@@ -7,7 +7,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trust manager of a port. It accepts the certificates of clients, and those of cluster processes if these use the port. Thread-safe. */
+/**
+ * Trust manager of a port. It accepts the certificates of clients, and those of cluster processes
+ * if these use the port. Thread-safe.
+ */
 final class CallerTrust extends X509ExtendedTrustManager {
   /** The trust managers of this package do not use it. */
   private static final String AUTH_TYPE = "UNKNOWN";

@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Verifies certificate chains by the rules of etcd. The JDK verifies the path, but takes only the name and the key of a trusted
- * certificate, and the extended key usage of the first one. etcd applies the dates and restrictions of all. Pure.
+ * Verifies certificate chains by the rules of etcd. The JDK verifies the path, but takes only the
+ * name and the key of a trusted certificate, and the extended key usage of the first one. etcd
+ * applies the dates and restrictions of all. Pure.
  */
 final class CertificateChains {
   private static final String ANY_PURPOSE = "2.5.29.37.0";

@@ -53,7 +53,10 @@ record CertificateHosts(List<String> names, List<String> addresses) {
         .anyMatch(each -> Arrays.equals(NetUtil.createByteArrayFromIpAddressString(each), address));
   }
 
-  /** Returns whether the certificate is valid for a name or an IP address. A wildcard stands for one label. */
+  /**
+   * Returns whether the certificate is valid for a name or an IP address. A wildcard stands for one
+   * label.
+   */
   boolean matches(String host) {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
     if (address != null) {
@@ -63,7 +66,10 @@ record CertificateHosts(List<String> names, List<String> addresses) {
     return names.contains(name) || names.contains(name.replaceFirst("^[^.]+\\.", "*."));
   }
 
-  /** Returns whether the name of a reverse lookup is listed. Here etcd lets a wildcard stand for any number of labels. */
+  /**
+   * Returns whether the name of a reverse lookup is listed. Here etcd lets a wildcard stand for any
+   * number of labels.
+   */
   boolean matchesReverse(String host) {
     String name = host.toLowerCase(Locale.ROOT);
     return names.stream()

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens channels on a small number of event loops, which are its own or shared. Owned by a process or a client. {@link
- * #close} ends its own loops.
+ * Opens channels on a small number of event loops, which are its own or shared. Owned by a process
+ * or a client. {@link #close} ends its own loops.
  *
  * @hidden
  */
@@ -93,7 +93,10 @@ public final class ChannelFactory implements AutoCloseable {
     return peer;
   }
 
-  /** Creates a factory whose calls select a namespace. It uses the loops and the tokens of a parent, which must outlive it. */
+  /**
+   * Creates a factory whose calls select a namespace. It uses the loops and the tokens of a parent,
+   * which must outlive it.
+   */
   public ChannelFactory(ChannelFactory parent, int namespace, boolean cleaner) {
     this.config = parent.config.withShared(parent.threads);
     this.credentials = parent.credentials;
@@ -111,8 +114,8 @@ public final class ChannelFactory implements AutoCloseable {
   }
 
   /**
-   * Lets the channels that are opened from now on pass through another process of the cluster while their own link is broken. Called
-   * once, by the creator.
+   * Lets the channels that are opened from now on pass through another process of the cluster while
+   * their own link is broken. Called once, by the creator.
    */
   public ChannelFactory withRelays() {
     EventLoop loop = threads.next();
@@ -172,7 +175,9 @@ public final class ChannelFactory implements AutoCloseable {
     return (clientPorts == null ? this : clientPorts).open(endpoint, loop);
   }
 
-  /** Opens a channel on any of the loops. It connects on first use, and never retries calls itself. */
+  /**
+   * Opens a channel on any of the loops. It connects on first use, and never retries calls itself.
+   */
   public LoopChannel open(Endpoint endpoint) {
     return open(endpoint, threads.next());
   }
@@ -239,7 +244,10 @@ public final class ChannelFactory implements AutoCloseable {
         peer ? List.of(PlacementTraffic.fromPeer()) : List.of());
   }
 
-  /** Opens the channel of a relay to a target. Its window is small, since the relay holds what a slow caller has not read. */
+  /**
+   * Opens the channel of a relay to a target. Its window is small, since the relay holds what a
+   * slow caller has not read.
+   */
   public ManagedChannel openForRelay(Endpoint target, boolean placement) {
     return open(
             target,
@@ -285,7 +293,10 @@ public final class ChannelFactory implements AutoCloseable {
     return silent.sum();
   }
 
-  /** Describes the failure of a call on one of these channels in one line, with a hint if the cause is known. */
+  /**
+   * Describes the failure of a call on one of these channels in one line, with a hint if the cause
+   * is known.
+   */
   public String explain(Status status) {
     return ConnectionHints.explain(status, config.tls().isPresent());
   }

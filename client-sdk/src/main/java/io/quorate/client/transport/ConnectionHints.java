@@ -5,7 +5,9 @@ import java.util.Locale;
 
 /** Explains failed connections, in particular when only one side uses TLS. Pure. */
 final class ConnectionHints {
-  /** A TLS alert in the error message of an HTTP/2 client without TLS: record type 21, version 3.x. */
+  /**
+   * A TLS alert in the error message of an HTTP/2 client without TLS: record type 21, version 3.x.
+   */
   private static final String ALERT_AS_PLAIN = "1503";
 
   private static final String REQUIRES_TLS =

@@ -42,7 +42,10 @@ final class GrpcPortTls implements InternalProtocolNegotiator.ProtocolNegotiator
     // No resources to close.
   }
 
-  /** Replaces itself by gRPC's handler when the handshake has succeeded. Runs on the connection's event loop. */
+  /**
+   * Replaces itself by gRPC's handler when the handshake has succeeded. Runs on the connection's
+   * event loop.
+   */
   private final class Handshake extends ChannelInboundHandlerAdapter {
     private final ChannelHandler grpc;
     private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();

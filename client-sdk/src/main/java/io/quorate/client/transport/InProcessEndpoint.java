@@ -10,10 +10,9 @@ import java.util.function.Supplier;
  *
  * @param endpoint address for other processes
  * @param channels creates builders of in-process channels
- * @param clientPorts present in a server, whose channels go to the peer ports of other processes: the transport for the stores that
- *     serve the SDK only on their client ports
+ * @param clientPorts present in a server, whose channels go to the peer ports of other processes:
+ *     the transport for the stores that serve the SDK only on their client ports
  * @param replicas the followers of this process
- *
  * @hidden
  */
 @Internal

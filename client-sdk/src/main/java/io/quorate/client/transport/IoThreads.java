@@ -26,9 +26,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Event loops for connections. Each connection is bound to one of them. A process that is both server and client uses
- * the same loops for both: a request that arrives and is forwarded on one loop wakes no other thread. Owned by their
- * creator and closed after all their users. The threads are daemons and must never be blocked.
+ * Event loops for connections. Each connection is bound to one of them. A process that is both
+ * server and client uses the same loops for both: a request that arrives and is forwarded on one
+ * loop wakes no other thread. Owned by their creator and closed after all their users. The threads
+ * are daemons and must never be blocked.
  *
  * @hidden
  */
@@ -54,14 +55,17 @@ public final class IoThreads implements AutoCloseable {
   }
 
   /**
-   * Creates the event loops for the ports of a server process: one for every two processors, since other threads
-   * process the requests.
+   * Creates the event loops for the ports of a server process: one for every two processors, since
+   * other threads process the requests.
    */
   public static IoThreads ofPorts(String name) {
     return new IoThreads((Runtime.getRuntime().availableProcessors() + 1) / 2, name);
   }
 
-  /** Makes all later channels on these loops connect through an HTTP proxy, whatever the proxy settings of the JVM are. */
+  /**
+   * Makes all later channels on these loops connect through an HTTP proxy, whatever the proxy
+   * settings of the JVM are.
+   */
   public IoThreads connectThrough(InetSocketAddress proxy) {
     proxies = target -> {
       InetSocketAddress address = (InetSocketAddress) target;
@@ -81,7 +85,10 @@ public final class IoThreads implements AutoCloseable {
         .channelType(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
   }
 
-  /** Like {@link #serve(NettyServerBuilder)}, and closes the connections of clients that do not respond to pings. */
+  /**
+   * Like {@link #serve(NettyServerBuilder)}, and closes the connections of clients that do not
+   * respond to pings.
+   */
   public NettyServerBuilder serve(NettyServerBuilder builder, KeepAlive keepAlive) {
     return serve(builder)
         .channelFactory(() -> withKeepAlive(

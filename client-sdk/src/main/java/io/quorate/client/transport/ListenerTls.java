@@ -20,12 +20,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param identity certificate and key of the server
  * @param trusted PEM file with the authorities of client certificates; absent: those of the JVM
  * @param demanding whether clients must have a certificate
- * @param namesUsers whether the common name of a client certificate is the user of calls without a token
- * @param alsoTrusted PEM file with the authorities of cluster processes, if they use this port beside clients. A certificate that is
- *     valid only by these is no client's: see {@link ConnectionAccess}
+ * @param namesUsers whether the common name of a client certificate is the user of calls without a
+ *     token
+ * @param alsoTrusted PEM file with the authorities of cluster processes, if they use this port
+ *     beside clients. A certificate that is valid only by these is no client's: see
+ *     {@link ConnectionAccess}
  * @param policy further restrictions of connections
  * @param peers rules for the certificates of {@code alsoTrusted}
- *
  * @hidden
  */
 @Internal
@@ -110,8 +111,8 @@ public record ListenerTls(
   }
 
   /**
-   * Returns the trust manager for client certificates. It reads the file of authorities now, and again after each
-   * change.
+   * Returns the trust manager for client certificates. It reads the file of authorities now, and
+   * again after each change.
    *
    * @throws IllegalArgumentException if the file cannot be read or used
    */
@@ -122,7 +123,8 @@ public record ListenerTls(
   }
 
   /**
-   * Returns whether an authority of cluster processes can issue certificates that clients have, too. Reads the files.
+   * Returns whether an authority of cluster processes can issue certificates that clients have,
+   * too. Reads the files.
    *
    * @throws IllegalArgumentException if a file cannot be read or used
    */
@@ -150,7 +152,8 @@ public record ListenerTls(
   }
 
   /**
-   * Returns why the port refuses a caller with the port's own certificate; empty if it does not. Reads the files.
+   * Returns why the port refuses a caller with the port's own certificate; empty if it does not.
+   * Reads the files.
    *
    * @throws IllegalArgumentException if a file cannot be read or used
    */
@@ -158,7 +161,10 @@ public record ListenerTls(
     return new CallerTrust(this).refusalAsClient(RenewedIdentity.of(identity).chain());
   }
 
-  /** Returns whether the port must use the JDK's TLS instead of BoringSSL, which negotiates neither Ed25519 nor P-521. Reads the files. */
+  /**
+   * Returns whether the port must use the JDK's TLS instead of BoringSSL, which negotiates neither
+   * Ed25519 nor P-521. Reads the files.
+   */
   public boolean needsJdkProvider() {
     return SslContexts.needsJdk(Optional.of(identity.chain()), trusted, alsoTrusted);
   }

@@ -5,8 +5,8 @@ import io.quorate.proto.WitnessedTerm;
 import java.util.Optional;
 
 /**
- * The followers in the process of a client. Their terms travel with its requests, and save the leaders a round trip. Thread-safe,
- * never blocks.
+ * The followers in the process of a client. Their terms travel with its requests, and save the
+ * leaders a round trip. Thread-safe, never blocks.
  *
  * @hidden
  */
@@ -14,7 +14,10 @@ import java.util.Optional;
 public interface LocalReplicas {
   LocalReplicas NONE = new LocalReplicas() {};
 
-  /** Reads the term of this process's follower of a region; empty if there is none, or it would not complete a majority. */
+  /**
+   * Reads the term of this process's follower of a region; empty if there is none, or it would not
+   * complete a majority.
+   */
   default Optional<WitnessedTerm> ofRegion(long region) {
     return Optional.empty();
   }
@@ -24,7 +27,10 @@ public interface LocalReplicas {
     return Optional.empty();
   }
 
-  /** Returns whether a round trip to the store costs more than an additional request within this process. */
+  /**
+   * Returns whether a round trip to the store costs more than an additional request within this
+   * process.
+   */
   default boolean isFar(long store) {
     return false;
   }

@@ -5,11 +5,11 @@ import io.quorate.api.Internal;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * A channel with the event loop that runs the callbacks of its calls. State that is confined to the loop needs no lock.
+ * A channel with the event loop that runs the callbacks of its calls. State that is confined to the
+ * loop needs no lock.
  *
  * @param channel owned by the caller that opened it
  * @param loop owned by the factory; must never be blocked or shut down
- *
  * @hidden
  */
 @Internal

@@ -3,8 +3,8 @@ package io.quorate.client.transport;
 import io.quorate.api.Internal;
 
 /**
- * Holds the policy for all outgoing TLS connections of a server process, including those of the clients inside it.
- * Thread-safe.
+ * Holds the policy for all outgoing TLS connections of a server process, including those of the
+ * clients inside it. Thread-safe.
  *
  * @hidden
  */
@@ -14,7 +14,10 @@ public final class OutboundTls {
 
   private OutboundTls() {}
 
-  /** Sets the policy of all credentials that are created afterwards. Called before the server starts. */
+  /**
+   * Sets the policy of all credentials that are created afterwards. Called before the server
+   * starts.
+   */
   public static void restrict(TlsPolicy restrictions) {
     policy = restrictions;
   }

@@ -6,7 +6,6 @@ import java.util.function.Supplier;
 
 /**
  * @deprecated use {@link InProcessEndpoint}
- *
  * @hidden
  */
 @Internal

@@ -29,8 +29,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads certificates, revocation lists and private keys from PEM files (RFC 7468). Ignores blocks of other kinds, text between blocks,
- * and white space. Stateless. Blocks on disk I/O.
+ * Reads certificates, revocation lists and private keys from PEM files (RFC 7468). Ignores blocks
+ * of other kinds, text between blocks, and white space. Stateless. Blocks on disk I/O.
  */
 final class PemFiles {
   private static final int FILE_BYTES_MAX = 16 << 20;
@@ -43,7 +43,9 @@ final class PemFiles {
 
   private PemFiles() {}
 
-  /** Returns the certificates of a file in their order: at least one. The file may also be in DER. */
+  /**
+   * Returns the certificates of a file in their order: at least one. The file may also be in DER.
+   */
   static List<X509Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
     List<X509Certificate> certificates = new ArrayList<>();
@@ -65,7 +67,9 @@ final class PemFiles {
     return certificates;
   }
 
-  /** Returns the certificate revocation lists of a file: at least one. The file may also be in DER. */
+  /**
+   * Returns the certificate revocation lists of a file: at least one. The file may also be in DER.
+   */
   static List<X509CRL> revocationLists(Path file) throws IOException, GeneralSecurityException {
     List<X509CRL> lists = new ArrayList<>();
     for (byte[] der : encoded(file, "X509 CRL"::equals)) {
@@ -182,7 +186,9 @@ final class PemFiles {
     }
   }
 
-  /** Returns the first element of the key's SubjectPublicKeyInfo, which PKCS#8 has in the same form. */
+  /**
+   * Returns the first element of the key's SubjectPublicKeyInfo, which PKCS#8 has in the same form.
+   */
   private static byte[] algorithmIdentifier(PublicKey key) {
     byte[] info = key.getEncoded();
     int start = 2 + lengthBytes(info[1]);

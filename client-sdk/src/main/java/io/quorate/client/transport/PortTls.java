@@ -26,8 +26,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Sets up TLS on the connections of a port, and decides about their callers. It decides after the handshake, because a trust manager
- * sees neither resumed sessions nor the caller's address. Thread-safe.
+ * Sets up TLS on the connections of a port, and decides about their callers. It decides after the
+ * handshake, because a trust manager sees neither resumed sessions nor the caller's address.
+ * Thread-safe.
  *
  * @hidden
  */
@@ -62,7 +63,10 @@ public final class PortTls {
     return context;
   }
 
-  /** Adds the handlers of TLS before this one. It receives the result of the handshake and data only from an accepted caller. */
+  /**
+   * Adds the handlers of TLS before this one. It receives the result of the handshake and data only
+   * from an accepted caller.
+   */
   public void installBefore(ChannelHandlerContext ctx) {
     ctx.pipeline()
         .addBefore(ctx.name(), null, context.newHandler(ctx.alloc()))

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads TLS files after they have changed. If the new files cannot be used, for example because only one of two was
- * replaced so far, the previous content stays in use. Owned by the key or trust manager that uses the files.
- * Thread-safe. Blocks on disk I/O.
+ * Reloads TLS files after they have changed. If the new files cannot be used, for example because
+ * only one of two was replaced so far, the previous content stays in use. Owned by the key or trust
+ * manager that uses the files. Thread-safe. Blocks on disk I/O.
  */
 final class RenewedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RenewedFiles.class);

@@ -18,8 +18,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Key manager for a certificate chain and its key in two files. Checks the files when connections start, so that
- * replaced certificates need no restart. Owned by its credentials. Thread-safe.
+ * Key manager for a certificate chain and its key in two files. Checks the files when connections
+ * start, so that replaced certificates need no restart. Owned by its credentials. Thread-safe.
  */
 final class RenewedIdentity extends X509ExtendedKeyManager {
   private final TlsConfig.Identity files;
@@ -85,7 +85,10 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
     return loaded.stream().filter(each -> each.alias().equals(alias)).findFirst();
   }
 
-  /** Checks that key and certificate match, since only one of the files may have been replaced so far. */
+  /**
+   * Checks that key and certificate match, since only one of the files may have been replaced so
+   * far.
+   */
   private static void requirePair(PublicKey open, PrivateKey secret)
       throws GeneralSecurityException {
     byte[] sample = {1, 2, 3};

@@ -22,8 +22,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trust manager for the authorities in a file. Checks the file when connections start, so that a changed list needs no
- * restart. Existing connections stay open. Server names are verified as usual. Owned by its credentials. Thread-safe.
+ * Trust manager for the authorities in a file. Checks the file when connections start, so that a
+ * changed list needs no restart. Existing connections stay open. Server names are verified as
+ * usual. Owned by its credentials. Thread-safe.
  */
 final class RenewedTrust extends X509ExtendedTrustManager {
   private final Optional<Path> file;
@@ -153,8 +154,8 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   }
 
   /**
-   * Returns no issuers, so that clients send any certificate they have. A server reads this list only at startup, and
-   * clients would not send a certificate of an authority that was added later.
+   * Returns no issuers, so that clients send any certificate they have. A server reads this list
+   * only at startup, and clients would not send a certificate of an authority that was added later.
    */
   @Override
   public X509Certificate[] getAcceptedIssuers() {

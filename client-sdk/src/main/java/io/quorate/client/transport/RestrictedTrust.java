@@ -20,8 +20,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trust manager that refuses trusted certificates if they are revoked or have other names than the policy allows. Owned by its
- * credentials. Thread-safe.
+ * Trust manager that refuses trusted certificates if they are revoked or have other names than the
+ * policy allows. Owned by its credentials. Thread-safe.
  */
 final class RestrictedTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authorities;

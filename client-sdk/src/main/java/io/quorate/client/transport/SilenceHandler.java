@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a connection when the other side sends nothing and does not respond to a ping. Its calls then fail as after a
- * reset, and the next call opens a new connection. Confined to the connection's event loop.
+ * Closes a connection when the other side sends nothing and does not respond to a ping. Its calls
+ * then fail as after a reset, and the next call opens a new connection. Confined to the
+ * connection's event loop.
  */
 /*
  * gRPC's own keep-alive does the same, but only after 10 s or more: KeepAliveManager raises every shorter time.
@@ -24,8 +25,8 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceHandler.class);
 
   /**
-   * gRPC ignores the acknowledgement of a ping with this content. For any other ping that it did not send
-   * itself it logs a warning.
+   * gRPC ignores the acknowledgement of a ping with this content. For any other ping that it did
+   * not send itself it logs a warning.
    */
   private static final long PING_CONTENT = 1234;
 
@@ -57,7 +58,10 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
     this.onSilence = onSilence;
   }
 
-  /** Adds a handler to a connection that a port has accepted. It acts only while the connection reads HTTP/2. */
+  /**
+   * Adds a handler to a connection that a port has accepted. It acts only while the connection
+   * reads HTTP/2.
+   */
   static void addTo(Channel connection, SilenceRule rule) {
     String remote = String.valueOf(connection.remoteAddress());
     connection
@@ -146,8 +150,8 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
     // respond as well.
     if (http2 != null) {
       Http2ConnectionHandler handler = (Http2ConnectionHandler) http2.handler();
-      var unused =
-          handler.encoder().writePing(http2, /* ack= */ false, PING_CONTENT, http2.newPromise());
+      ChannelFutures.ignore(
+          handler.encoder().writePing(http2, /* ack= */ false, PING_CONTENT, http2.newPromise()));
       http2.flush();
     }
   }
@@ -166,6 +170,6 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
           .withDescription("no response from " + remote + " for " + silence + " ms")
           .asException());
     }
-    var unused = context.close();
+    ChannelFutures.ignore(context.close());
   }
 }

@@ -4,8 +4,10 @@ import java.time.Duration;
 
 /**
  * Decides when to probe a silent connection and when to close it. Pure.
- * <p>Silence is counted in ticks of the connection's own loop instead of elapsed time. A pause of this process, by
- * garbage collection or the scheduler, counts as one tick. So it is not mistaken for silence of the other side.
+ *
+ * <p>Silence is counted in ticks of the connection's own loop instead of elapsed time. A pause of
+ * this process, by garbage collection or the scheduler, counts as one tick. So it is not mistaken
+ * for silence of the other side.
  *
  * @param tick time between two checks
  * @param probeTicks number of silent ticks before a probe

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Configures Netty's TLS. It uses BoringSSL, or the JDK for Ed25519 and P-521 keys, which BoringSSL does not negotiate. Stateless.
- * Blocks on disk I/O.
+ * Configures Netty's TLS. It uses BoringSSL, or the JDK for Ed25519 and P-521 keys, which BoringSSL
+ * does not negotiate. Stateless. Blocks on disk I/O.
  */
 final class SslContexts {
   /** System property that selects the JDK if only the other side has such a key. */
@@ -31,7 +31,10 @@ final class SslContexts {
 
   private SslContexts() {}
 
-  /** Returns whether the property is set, or the own certificate or one of the authorities has such a key. */
+  /**
+   * Returns whether the property is set, or the own certificate or one of the authorities has such
+   * a key.
+   */
   static boolean needsJdk(
       Optional<Path> chain, Optional<Path> trusted, Optional<Path> alsoTrusted) {
     return Boolean.getBoolean(JDK_PROPERTY)
@@ -64,7 +67,10 @@ final class SslContexts {
     return context;
   }
 
-  /** A client of gRPC does not check the certificate of a resumed session. The JDK cannot disable its cache. */
+  /**
+   * A client of gRPC does not check the certificate of a resumed session. The JDK cannot disable
+   * its cache.
+   */
   private static void preventResumption(SSLSessionContext sessions) {
     if (sessions instanceof OpenSslSessionContext boringSsl) {
       boringSsl.setSessionCacheEnabled(false);

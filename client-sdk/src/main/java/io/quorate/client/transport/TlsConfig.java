@@ -18,8 +18,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *
  * @param trusted PEM file with the authorities of server certificates; absent: those of the JVM
  * @param identity certificate chain and key of this process, for mutual TLS
- * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
- *     if {@code trusted} is absent or contains one of them
+ * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have
+ *     different ones; ignored if {@code trusted} is absent or contains one of them
  */
 @Api
 public record TlsConfig(
@@ -32,7 +32,8 @@ public record TlsConfig(
    * Certificate and key of a process.
    *
    * @param chain PEM file with the certificate chain
-   * @param key PEM file with the private key in PKCS#8, PKCS#1 or SEC1, without a password; may be the same file
+   * @param key PEM file with the private key in PKCS#8, PKCS#1 or SEC1, without a password; may be
+   *     the same file
    */
   public record Identity(Path chain, Path key) {
     /**
@@ -46,7 +47,8 @@ public record TlsConfig(
   }
 
   /**
-   * Returns the trust manager for the authorities in a PEM file. It reads the file now, and again after each change.
+   * Returns the trust manager for the authorities in a PEM file. It reads the file now, and again
+   * after each change.
    *
    * @throws IllegalArgumentException if the file cannot be read or used
    */

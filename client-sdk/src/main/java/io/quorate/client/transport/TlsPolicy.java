@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restricts TLS connections: their versions and cipher suites, and the certificates of the other side. Takes etcd's
- * names. Immutable.
+ * Restricts TLS connections: their versions and cipher suites, and the certificates of the other
+ * side. Takes etcd's names. Immutable.
  *
  * @hidden
  */
@@ -55,7 +55,10 @@ public final class TlsPolicy {
     this.checksAddress = builder.checksAddress;
   }
 
-  /** Returns the policy that allows TLS 1.2 and 1.3, the default suites, and every trusted certificate. */
+  /**
+   * Returns the policy that allows TLS 1.2 and 1.3, the default suites, and every trusted
+   * certificate.
+   */
   public static TlsPolicy defaults() {
     return DEFAULTS;
   }
@@ -69,7 +72,10 @@ public final class TlsPolicy {
     return protocols;
   }
 
-  /** Returns the enabled suites of both versions by their standard names; empty: the provider's defaults. */
+  /**
+   * Returns the enabled suites of both versions by their standard names; empty: the provider's
+   * defaults.
+   */
   public Optional<List<String>> cipherSuites() {
     return cipherSuites.isEmpty() ? Optional.empty() : Optional.of(cipherSuites);
   }
@@ -148,31 +154,44 @@ public final class TlsPolicy {
       return this;
     }
 
-    /** Sets the suites of TLS 1.2; empty: the defaults. The suites of TLS 1.3 are always enabled. */
+    /**
+     * Sets the suites of TLS 1.2; empty: the defaults. The suites of TLS 1.3 are always enabled.
+     */
     public Builder cipherSuites(Collection<String> names) {
       cipherSuites = withoutBlanks(names);
       return this;
     }
 
-    /** Sets files with certificate revocation lists, in PEM or DER. They are read again after each change. */
+    /**
+     * Sets files with certificate revocation lists, in PEM or DER. They are read again after each
+     * change.
+     */
     public Builder revocationLists(Collection<Path> files) {
       revocationLists = List.copyOf(files);
       return this;
     }
 
-    /** Like {@link #revocationLists}, but a listed serial number is refused whatever its issuer is, as in etcd. */
+    /**
+     * Like {@link #revocationLists}, but a listed serial number is refused whatever its issuer is,
+     * as in etcd.
+     */
     public Builder revokedSerials(Collection<Path> files) {
       revokedSerials = List.copyOf(files);
       return this;
     }
 
-    /** Sets the names and IP addresses for one of which the other side's certificate must be valid; empty: any. */
+    /**
+     * Sets the names and IP addresses for one of which the other side's certificate must be valid;
+     * empty: any.
+     */
     public Builder allowedHosts(Collection<String> hosts) {
       allowedHosts = Set.copyOf(withoutBlanks(hosts));
       return this;
     }
 
-    /** Sets whether a caller must come from one of the hosts in its certificate, if that lists any. */
+    /**
+     * Sets whether a caller must come from one of the hosts in its certificate, if that lists any.
+     */
     public Builder checksAddress(boolean checking) {
       checksAddress = checking;
       return this;

@@ -1,5 +1,6 @@
 package io.quorate.client.transport;
 
+import io.quorate.concurrent.Futures;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -20,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds an authentication token to each call of a channel. Owned by the channel's factory. If the token must be fetched
- * first, the call continues on the channel's loop.
+ * Adds an authentication token to each call of a channel. Owned by the channel's factory. If the
+ * token must be fetched first, the call continues on the channel's loop.
  */
 final class TokenCalls implements ClientInterceptor {
   private final Supplier<@Nullable CallTokens> source;
@@ -92,7 +93,7 @@ final class TokenCalls implements ClientInterceptor {
               .withCause(failure));
         }
       };
-      var unused = token.isDone() ? token.whenComplete(then) : token.whenCompleteAsync(then, loop);
+      if (token.isDone()) {Futures.onComplete(token, then);} else {Futures.onComplete(token, loop, then);}
     }
   }
 }

@@ -10,9 +10,10 @@ import java.util.Optional;
  *
  * @param ioThreads number of event loops, 1 to 64; each connection is bound to one of them
  * @param maxMessageBytes maximum size of a received message
- * @param keepAlive silence after which a connection is probed; zero: never; other values are limited to 1 s to 10 min
- * @param keepAliveTimeout further silence after which a connection is closed, and the timeout of a new connection;
- *     limited to 500 ms to 10 min
+ * @param keepAlive silence after which a connection is probed; zero: never; other values are
+ *     limited to 1 s to 10 min
+ * @param keepAliveTimeout further silence after which a connection is closed, and the timeout of a
+ *     new connection; limited to 500 ms to 10 min
  * @param tls absent: no TLS
  * @param shared event loops to use; absent: the factory creates {@code ioThreads} of its own
  * @param own port that this process itself serves, for in-process connections; absent: none
@@ -55,8 +56,8 @@ public record TransportConfig(
   }
 
   /**
-   * Returns the defaults: no TLS, one event loop per four processors, up to four, and silent connections closed after 6
-   * s.
+   * Returns the defaults: no TLS, one event loop per four processors, up to four, and silent
+   * connections closed after 6 s.
    */
   public static TransportConfig defaults() {
     int loops = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4));
@@ -71,8 +72,8 @@ public record TransportConfig(
   }
 
   /**
-   * Returns the same limits for a server in this process. If the client does not probe connections, returns the
-   * defaults.
+   * Returns the same limits for a server in this process. If the client does not probe connections,
+   * returns the defaults.
    */
   public KeepAlive keepAliveOfServer() {
     return keepAlive.isZero() ? KeepAlive.defaults() : new KeepAlive(keepAlive, keepAliveTimeout);
@@ -107,9 +108,7 @@ public record TransportConfig(
         ioThreads, maxMessageBytes, keepAlive, keepAliveTimeout, tls, Optional.of(threads), own);
   }
 
-  /**
-   * @deprecated use {@link #withOwn(InProcessEndpoint)}
-   */
+  /** @deprecated use {@link #withOwn(InProcessEndpoint)} */
   @Deprecated
   public TransportConfig withOwn(OwnPort port) {
     return withOwn(new InProcessEndpoint(port.endpoint(), port.channels()));

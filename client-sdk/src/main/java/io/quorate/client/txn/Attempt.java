@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  * @param number starts at 1
  * @param since start revision of the first run; 0 before it is known
  * @param id transaction id of this run
- * @param contended keys for which this run waits in the queue before it starts, and whether it will write them
- * @param reserved ranges that this run reserves before it starts, in key order; instead of waiting for contended keys
+ * @param contended keys for which this run waits in the queue before it starts, and whether it will
+ *     write them
+ * @param reserved ranges that this run reserves before it starts, in key order; instead of waiting
+ *     for contended keys
  * @param ticket admission of the first run
  */
 record Attempt(
@@ -67,7 +69,10 @@ record Attempt(
     return new Attempt(number + 1, since, nextId, keys, reserved, ticket);
   }
 
-  /** Returns whether the queues of single keys cannot help: plain writes ignore them, and a range has no queue. */
+  /**
+   * Returns whether the queues of single keys cannot help: plain writes ignore them, and a range
+   * has no queue.
+   */
   private boolean needsReservation(ConflictException met) {
     Bytes key = met.conflict().contended();
     List<KeyRange> lost = Stream.concat(
@@ -81,7 +86,10 @@ record Attempt(
                 .anyMatch(range -> !range.isSingle() && lost.stream().anyMatch(range::overlaps)));
   }
 
-  /** Keeps the ranges of earlier runs, since the next one may take their path again. Wide ranges and the lost key always fit first. */
+  /**
+   * Keeps the ranges of earlier runs, since the next one may take their path again. Wide ranges and
+   * the lost key always fit first.
+   */
   private List<KeyRange> reservedAfter(ConflictException met) {
     RangeSet all = RangeSet.of(reserved);
     met.accessed().forEach(all::add);
@@ -100,7 +108,10 @@ record Attempt(
     }
   }
 
-  /** Returns the contended keys that this run does not access, so that others need not wait for it there. */
+  /**
+   * Returns the contended keys that this run does not access, so that others need not wait for it
+   * there.
+   */
   List<Bytes> unusedKeys(List<KeyWrite> writes, List<KeyRange> reads) {
     return contended.keySet().stream()
         .filter(key -> writes.stream().noneMatch(write -> write.key().equals(key))

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An etcd-style transaction that has been evaluated at a start revision, and has written nothing yet. Owned by one attempt.
+ * An etcd-style transaction that has been evaluated at a start revision, and has written nothing
+ * yet. Owned by one attempt.
  *
  * @param direct results of plain reads by position of the operation
  * @param readSet ranges that must not change before the commit
@@ -26,7 +27,9 @@ record AttemptPlan(
     List<KeyRange> readSet,
     List<KeyWrite> writes) {
 
-  /** Reads what the compares and then the chosen branches need. Fails if these cannot be executed. */
+  /**
+   * Reads what the compares and then the chosen branches need. Fails if these cannot be executed.
+   */
   static CompletableFuture<AttemptPlan> of(Txn txn, StartReads reads) {
     StartState state = new StartState();
     return choosePath(txn, reads, state).thenCompose(path -> of(path, reads, state));

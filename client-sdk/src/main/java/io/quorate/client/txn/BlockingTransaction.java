@@ -56,7 +56,10 @@ public interface BlockingTransaction {
     values.forEach(this::put);
   }
 
-  /** Adds to the number at a key. Other writes of the key are no conflicts, unless the transaction also reads it. */
+  /**
+   * Adds to the number at a key. Other writes of the key are no conflicts, unless the transaction
+   * also reads it.
+   */
   default void add(Bytes key, long delta) {
     write(TxnOp.add(key, delta));
   }
@@ -71,13 +74,17 @@ public interface BlockingTransaction {
     write(TxnOp.max(key, number));
   }
 
-  /** Puts the key that consists of the prefix and the commit revision. At most once in a transaction. */
+  /**
+   * Puts the key that consists of the prefix and the commit revision. At most once in a
+   * transaction.
+   */
   default void append(Bytes prefix, Bytes value) {
     write(TxnOp.append(prefix, value));
   }
 
   /**
-   * Adds a write that has no result before the commit: a put with a lease or a time to live, an update or an append.
+   * Adds a write that has no result before the commit: a put with a lease or a time to live, an
+   * update or an append.
    *
    * @throws IllegalArgumentException for any other operation
    */

@@ -81,7 +81,7 @@ public final class CallerThreadTransaction<T> {
   }
 
   private Committed<T> await(CompletableFuture<Committed<T>> result) {
-    var unused = result.whenComplete((committed, failure) -> tasks.add(() -> {}));
+    Futures.onComplete(result, (committed, failure) -> tasks.add(() -> {}));
     try {
       while (!result.isDone()) {
         tasks.take().run();

@@ -6,7 +6,8 @@ import io.quorate.proto.RefusalCode;
 import java.util.List;
 
 /**
- * Input of a {@link Coordinator}. Events may be late, duplicated or lost. The coordinator ignores outdated ones.
+ * Input of a {@link Coordinator}. Events may be late, duplicated or lost. The coordinator ignores
+ * outdated ones.
  *
  * @hidden
  */
@@ -36,8 +37,8 @@ public sealed interface CommitEvent {
   record PauseOver(int part) implements CommitEvent {}
 
   /**
-   * A part cannot be locked, because something it has read has changed, or because the transaction was rolled back by
-   * another one.
+   * A part cannot be locked, because something it has read has changed, or because the transaction
+   * was rolled back by another one.
    *
    * @param key key that was written since the start; empty if that is not the reason
    * @param revision revision of that write; 0 if another transaction only has its turn at the key
@@ -70,14 +71,17 @@ public sealed interface CommitEvent {
   /** The writes of a part are committed at the revision. */
   record Committed(int part, long revision) implements CommitEvent {}
 
-  /** The primary's region reports that the transaction was rolled back. It will never be committed. */
+  /**
+   * The primary's region reports that the transaction was rolled back. It will never be committed.
+   */
   record CommitRefused(int part, String why) implements CommitEvent {}
 
   /** The primary's region has no record of the transaction. It was decided long ago, either way. */
   record Vanished(int part) implements CommitEvent {}
 
   /**
-   * The primary's region refused the commit revision, because a reader has pushed the transaction above it.
+   * The primary's region refused the commit revision, because a reader has pushed the transaction
+   * above it.
    *
    * @param revision refused revision
    * @param minCommit least commit revision that the region accepts
@@ -90,7 +94,9 @@ public sealed interface CommitEvent {
   /** A heartbeat is due. */
   record BeatDue() implements CommitEvent {}
 
-  /** The primary's region refused the heartbeat, since another transaction has rolled this one back. */
+  /**
+   * The primary's region refused the heartbeat, since another transaction has rolled this one back.
+   */
   record BeatRefused() implements CommitEvent {}
 
   /** The deadline has passed, or the client is closing. */

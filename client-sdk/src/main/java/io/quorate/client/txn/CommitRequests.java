@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Sends the requests of transactions to regions and PD. Implemented by the client that owns the classes of this
- * package. Thread-safe, never blocks.
+ * Sends the requests of transactions to regions and PD. Implemented by the client that owns the
+ * classes of this package. Thread-safe, never blocks.
  *
  * @hidden
  */
@@ -43,7 +43,10 @@ public interface CommitRequests {
     return 0;
   }
 
-  /** Returns whether the cluster is known to accept blind writes, updates, appends and times to live. */
+  /**
+   * Returns whether the cluster is known to accept blind writes, updates, appends and times to
+   * live.
+   */
   default boolean hasKeyOperations() {
     return false;
   }
@@ -64,8 +67,8 @@ public interface CommitRequests {
   /**
    * Reads a range over any number of regions.
    *
-   * @param yields whether to fail with {@link KeyLockedException} on locks of live transactions; otherwise the read
-   *     pushes their commit revisions and continues
+   * @param yields whether to fail with {@link KeyLockedException} on locks of live transactions;
+   *     otherwise the read pushes their commit revisions and continues
    * @param memory receives the size of each part
    */
   default CompletableFuture<RangeResult> range(
@@ -84,8 +87,9 @@ public interface CommitRequests {
   }
 
   /**
-   * Commits a transaction in one region in one step, if nothing that it has read has changed. Retried with an
-   * idempotency key if there is no response. Fails if the outcome is still unknown at the end.
+   * Commits a transaction in one region in one step, if nothing that it has read has changed.
+   * Retried with an idempotency key if there is no response. Fails if the outcome is still unknown
+   * at the end.
    */
   CompletableFuture<CommitEvent> atOnce(Head head, Part part, long deadlineNanos);
 
@@ -105,7 +109,9 @@ public interface CommitRequests {
   /** Rolls a part back. */
   CompletableFuture<CommitEvent> rollBack(Head head, Part part, long deadlineNanos);
 
-  /** Sends a heartbeat to the primary's region. Returns false if the transaction was rolled back. */
+  /**
+   * Sends a heartbeat to the primary's region. Returns false if the transaction was rolled back.
+   */
   CompletableFuture<Boolean> beat(Head head, long deadlineNanos);
 
   /** Deletes the transaction record at the primary. A failure does no harm. */
@@ -114,7 +120,10 @@ public interface CommitRequests {
   /** Returns whether the client was closed. It then sends no requests. */
   boolean isClosed();
 
-  /** Returns a future that completes after the delay, and fails when the client is closed. It may be cancelled. */
+  /**
+   * Returns a future that completes after the delay, and fails when the client is closed. It may be
+   * cancelled.
+   */
   CompletableFuture<Void> pause(long nanos);
 
   /** Returns the executor for the user's callbacks. */

@@ -25,13 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one attempt to commit: passes responses to a {@link Coordinator} and executes its steps. Created for one
- * attempt. Events may arrive on any thread. They are processed one after the other.
+ * Runs one attempt to commit: passes responses to a {@link Coordinator} and executes its steps.
+ * Created for one attempt. Events may arrive on any thread. They are processed one after the other.
  */
 final class CommitSession {
   private static final Logger LOG = LoggerFactory.getLogger(CommitSession.class);
 
-  /** Maximum number of retries of a request without a response. Each attempt has used its own deadline. */
+  /**
+   * Maximum number of retries of a request without a response. Each attempt has used its own
+   * deadline.
+   */
   private static final int MAX_REPEATS = 8;
 
   /** Delay before the next revision request after a failure. */
@@ -40,9 +43,11 @@ final class CommitSession {
   /**
    * Components and limits that all sessions share.
    *
-   * @param background permits for sessions that have returned their result and still commit or roll back other parts
+   * @param background permits for sessions that have returned their result and still commit or roll
+   *     back other parts
    * @param settling timeout of each request after the decision
-   * @param stepFilter called before each step that sends a request; false ends the session, as if its process had died
+   * @param stepFilter called before each step that sends a request; false ends the session, as if
+   *     its process had died
    */
   record Context(
       CommitRequests requests,
@@ -75,7 +80,10 @@ final class CommitSession {
   private @Nullable CompletableFuture<Void> prepared;
   private boolean dead;
 
-  /** @param whileLocked runs once, when all parts are locked. The transaction commits after it, or is rolled back if it fails */
+  /**
+   * @param whileLocked runs once, when all parts are locked. The transaction commits after it, or
+   *     is rolled back if it fails
+   */
   CommitSession(
       Context context,
       Head head,
@@ -93,7 +101,7 @@ final class CommitSession {
   CompletableFuture<Verdict> run(List<Part> parts) {
     post(() -> {
       deadline = requests.pause(deadlineNanos - System.nanoTime());
-      var unused = deadline.whenComplete((over, ended) -> {
+      Futures.onComplete(deadline, (over, ended) -> {
         if (!(ended instanceof CancellationException)) {
           onDeadline(ended == null ? "its deadline was exceeded" : message(ended));
         }
@@ -104,9 +112,12 @@ final class CommitSession {
     return outcome;
   }
 
-  /** Rolls back as soon as a step fails that the commit waits for, even if some parts are not locked yet. */
+  /**
+   * Rolls back as soon as a step fails that the commit waits for, even if some parts are not locked
+   * yet.
+   */
   void abortOnFailure(CompletableFuture<Void> step) {
-    var unused = step.whenComplete((done, failure) -> {
+    Futures.onComplete(step, (done, failure) -> {
       if (failure != null) {
         onEvent(new CommitEvent.TimeUp(message(Futures.cause(failure))));
       }
@@ -116,12 +127,12 @@ final class CommitSession {
   private void awaitHeartbeat() {
     long millis = Math.max(1, head.ttlMillis() / 3);
     nextHeartbeat = requests.pause(TimeUnit.MILLISECONDS.toNanos(millis));
-    var unused = nextHeartbeat.thenRun(() -> post(() -> {
+    Futures.ignore(nextHeartbeat.thenRun(() -> post(() -> {
       if (!coordinator.ended() && !dead) {
         awaitHeartbeat();
         coordinator.on(new CommitEvent.BeatDue()).forEach(this::execute);
       }
-    }));
+    })));
   }
 
   private static String message(Throwable failure) {
@@ -204,7 +215,7 @@ final class CommitSession {
     } else if (step instanceof CommitStep.Beat) {
       sendHeartbeat();
     } else if (step instanceof CommitStep.Forget) {
-      var unused = requests.forget(head.id(), settlingDeadline());
+      Futures.ignore(requests.forget(head.id(), settlingDeadline()));
     }
   }
 
@@ -226,10 +237,9 @@ final class CommitSession {
   private void sendNext() {
     while (inProgress < context.limits().maxConcurrentRequests() && !waiting.isEmpty()) {
       inProgress++;
-      var unused = waiting
-          .remove()
-          .get()
-          .whenComplete((event, failure) -> post(() -> {
+      Futures.onComplete(
+          waiting.remove().get(),
+          (event, failure) -> post(() -> {
             inProgress--;
             if (failure == null) {
               coordinator.on(event).forEach(this::execute);
@@ -255,10 +265,9 @@ final class CommitSession {
   }
 
   private void resolve(CommitStep.Resolve resolve) {
-    var unused = context
-        .resolver()
-        .settle(resolve.locks(), deadlineNanos)
-        .whenComplete((alive, failure) -> onEvent(
+    Futures.onComplete(
+        context.resolver().settle(resolve.locks(), deadlineNanos),
+        (alive, failure) -> onEvent(
             failure == null && alive.isEmpty()
                 ? new CommitEvent.LocksGone(resolve.part())
                 : new CommitEvent.LocksStay(
@@ -267,10 +276,10 @@ final class CommitSession {
 
   private void pause(CommitStep.Pause pause) {
     awaited.add(pause.locks().get(0).range().start());
-    var unused = context
+    Futures.ignore(context
         .resolver()
         .awaitWithLocks(pause.locks().get(0), head.id().id(), pause.before(), deadlineNanos)
-        .thenRun(() -> onEvent(new CommitEvent.PauseOver(pause.part())));
+        .thenRun(() -> onEvent(new CommitEvent.PauseOver(pause.part()))));
   }
 
   private void requestRevision() {
@@ -278,30 +287,33 @@ final class CommitSession {
       prepared = whileLocked.apply(coordinator.parts());
       abortOnFailure(prepared);
     }
-    var unused = prepared.thenRun(this::requestRevisionNow);
+    Futures.ignore(prepared.thenRun(this::requestRevisionNow));
   }
 
   private void requestRevisionNow() {
-    var unused = requests.next(deadlineNanos).whenComplete((revision, failure) -> {
+    Futures.onComplete(requests.next(deadlineNanos), (revision, failure) -> {
       if (failure == null) {
         onEvent(new CommitEvent.Stamped(revision));
       } else {
-        var unusedTimer = requests
+        Futures.ignore(requests
             .pause(TimeUnit.MILLISECONDS.toNanos(REVISION_PAUSE_MILLIS))
-            .thenRun(() -> onEvent(new CommitEvent.Unstamped(message(failure))));
+            .thenRun(() -> onEvent(new CommitEvent.Unstamped(message(failure)))));
       }
     });
   }
 
   private void sendHeartbeat() {
-    var unused = requests.beat(head, deadlineNanos).whenComplete((lives, failure) -> {
+    Futures.onComplete(requests.beat(head, deadlineNanos), (lives, failure) -> {
       if (failure == null && !lives) {
         onEvent(new CommitEvent.BeatRefused());
       }
     });
   }
 
-  /** Returns the result now if the remaining work can continue in the background; otherwise after that work. */
+  /**
+   * Returns the result now if the remaining work can continue in the background; otherwise after
+   * that work.
+   */
   private void decide(Verdict decided) {
     verdict = decided;
     inBackground = context.background().tryAcquire();

@@ -33,7 +33,10 @@ public sealed interface CommitStep {
   /** Request a commit revision from PD. */
   record Stamp() implements CommitStep {}
 
-  /** Commit the part with the primary key. This decides the transaction. Idempotent with the same revision. */
+  /**
+   * Commit the part with the primary key. This decides the transaction. Idempotent with the same
+   * revision.
+   */
   record CommitPrimary(Part part, long revision) implements CommitStep {}
 
   /** Commit another part after the primary. Idempotent. */

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Commits the reads and writes of one attempt: by one log entry if they are in one region, otherwise in two phases. Thread-safe. */
+/**
+ * Commits the reads and writes of one attempt: by one log entry if they are in one region,
+ * otherwise in two phases. Thread-safe.
+ */
 final class Committer {
   /** Upper bound for the size of a commit request without its keys and its append. */
   private static final int COMMIT_BYTES = 256;
@@ -60,7 +63,8 @@ final class Committer {
    * Commits known writes.
    *
    * @param condition must succeed before the commit; the keys are locked meanwhile
-   * @return the commit revision; fails with {@link ConflictException} if the transaction can run again
+   * @return the commit revision; fails with {@link ConflictException} if the transaction can run
+   *     again
    */
   CompletableFuture<Long> commit(
       Attempt attempt,
@@ -130,7 +134,10 @@ final class Committer {
     });
   }
 
-  /** Refuses an append whose prewrite would fit into a request, but not its commit. That names the placeholder three more times. */
+  /**
+   * Refuses an append whose prewrite would fit into a request, but not its commit. That names the
+   * placeholder three more times.
+   */
   private CompletableFuture<Void> requireCommitFits(KeyWrite primary, long deadlineNanos) {
     RequestLimits needed = RequestLimits.forBytes(
         primary.isAppend() ? primary.weight() + 3 * primary.key().length() + COMMIT_BYTES : 0);
@@ -142,7 +149,10 @@ final class Committer {
     });
   }
 
-  /** Returns the write of the primary key. An append must be it. A blind write costs its region a dedupe record. */
+  /**
+   * Returns the write of the primary key. An append must be it. A blind write costs its region a
+   * dedupe record.
+   */
   static KeyWrite primary(List<KeyWrite> writes) {
     return writes.stream()
         .filter(KeyWrite::isAppend)

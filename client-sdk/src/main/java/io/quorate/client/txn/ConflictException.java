@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt was not committed because of a conflict, and the transaction can run again. Caught inside this package.
+ * An attempt was not committed because of a conflict, and the transaction can run again. Caught
+ * inside this package.
  */
 final class ConflictException extends RuntimeException {
   private final transient Conflict conflict;
@@ -56,7 +57,10 @@ final class ConflictException extends RuntimeException {
     return writes == null || writes.stream().anyMatch(write -> write.key().equals(key));
   }
 
-  /** Returns the same result. If it is a conflict, that names the keys which the attempt reads and writes. */
+  /**
+   * Returns the same result. If it is a conflict, that names the keys which the attempt reads and
+   * writes.
+   */
   static <T> CompletableFuture<T> accessing(
       CompletableFuture<T> result, Supplier<List<KeyRange>> keys) {
     return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -65,7 +69,10 @@ final class ConflictException extends RuntimeException {
             : failure));
   }
 
-  /** Returns the keys that the attempt reads and writes; none if it may only read, or has met a latch. */
+  /**
+   * Returns the keys that the attempt reads and writes; none if it may only read, or has met a
+   * latch.
+   */
   List<KeyRange> accessed() {
     return accessed;
   }

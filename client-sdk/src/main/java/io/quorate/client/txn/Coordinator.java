@@ -35,8 +35,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits one attempt of a transaction whose reads and writes are known (Percolator, OSDI 2010, section 2.2, with
- * additional locks on the reads). Pure: it receives events and returns steps. Owned by one session. Not thread-safe.
+ * Commits one attempt of a transaction whose reads and writes are known (Percolator, OSDI 2010,
+ * section 2.2, with additional locks on the reads). Pure: it receives events and returns steps.
+ * Owned by one session. Not thread-safe.
  *
  * @hidden
  */
@@ -79,7 +80,10 @@ public final class Coordinator {
     PartState state = PartState.REQUESTED;
     int repeats;
     int pauses;
-    /** The region has refused the last prewrite, and every earlier request had a response. So the part has no locks. */
+    /**
+     * The region has refused the last prewrite, and every earlier request had a response. So the
+     * part has no locks.
+     */
     boolean untouched;
 
     boolean silent;
@@ -106,7 +110,8 @@ public final class Coordinator {
    * Creates a coordinator that has not started.
    *
    * @param self must have a primary key that the transaction writes
-   * @param maxRepeats maximum number of retries of a request without a response or after resolved locks; 0 or more
+   * @param maxRepeats maximum number of retries of a request without a response or after resolved
+   *     locks; 0 or more
    */
   public Coordinator(TransactionId self, int maxRepeats) {
     this.self = self;
@@ -114,7 +119,10 @@ public final class Coordinator {
     this.maxRepeats = maxRepeats;
   }
 
-  /** Starts the commit. The parts together form the transaction, and one of them writes the primary key. */
+  /**
+   * Starts the commit. The parts together form the transaction, and one of them writes the primary
+   * key.
+   */
   public List<CommitStep> begin(List<Part> parts) {
     if (lastNumber > 0 || parts.stream().noneMatch(part -> part.writes(primary))) {
       throw new IllegalStateException("started twice, or without the primary key " + primary);

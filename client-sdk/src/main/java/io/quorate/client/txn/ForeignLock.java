@@ -31,8 +31,8 @@ public record ForeignLock(
   }
 
   /**
-   * Returns whether the lock is older than its time to live. Its owner may then be rolled back if its primary has no
-   * record of it.
+   * Returns whether the lock is older than its time to live. Its owner may then be rolled back if
+   * its primary has no record of it.
    */
   public boolean isOld() {
     return ageMillis >= ttlMillis;

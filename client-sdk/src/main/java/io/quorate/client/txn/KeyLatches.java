@@ -16,12 +16,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Orders the transactions of one client that read and write the same keys, without requests. An attempt takes all its
- * latches at once, so a waiting one blocks no other, and attempts on different keys run in parallel. Latches only save
- * attempts that would fail: regions decide conflicts. Thread-safe.
+ * Orders the transactions of one client that read and write the same keys, without requests. An
+ * attempt takes all its latches at once, so a waiting one blocks no other, and attempts on
+ * different keys run in parallel. Latches only save attempts that would fail: regions decide
+ * conflicts. Thread-safe.
  */
 final class KeyLatches {
-  /** Number of rounds in which later attempts may pass the first waiting one. Then its keys are reserved. */
+  /**
+   * Number of rounds in which later attempts may pass the first waiting one. Then its keys are
+   * reserved.
+   */
   private static final int PASSES_MAX = 32;
 
   private static final class Waiter {
@@ -103,7 +107,10 @@ final class KeyLatches {
     return found;
   }
 
-  /** Ends the wait of an attempt, which takes the latches from their holders. A holder may never finish. */
+  /**
+   * Ends the wait of an attempt, which takes the latches from their holders. A holder may never
+   * finish.
+   */
   void seize(Bytes attempt) {
     endWait(attempt, /* takes= */ true);
   }
@@ -144,7 +151,10 @@ final class KeyLatches {
     wake(granted);
   }
 
-  /** Grants latches to the first waiting attempt, and to those in the queues of the keys. Visits no queue of a taken key. */
+  /**
+   * Grants latches to the first waiting attempt, and to those in the queues of the keys. Visits no
+   * queue of a taken key.
+   */
   @GuardedBy("this")
   private List<Waiter> grant(Collection<Bytes> keys) {
     List<Waiter> granted = new ArrayList<>();

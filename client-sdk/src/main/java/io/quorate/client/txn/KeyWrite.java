@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param lease id of the lease to attach; 0 for none
  * @param sub position among the writes of the transaction, from 0; defines the order of its events
  * @param ttlMillis time to live; 0 for none
- * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
- * @param evaluated an update of the key, the deletion of a range that starts at it, or the append for which the key is a placeholder; the region evaluates it, and
- *     {@code value} is null
+ * @param blind whether the transaction has not read the key, so that writes after its start are no
+ *     conflicts
+ * @param evaluated an update of the key, the deletion of a range that starts at it, or the append
+ *     for which the key is a placeholder; the region evaluates it, and {@code value} is null
  * @param keepDeadline whether the time to live continues; the transaction has read the key then
- * @param keepLease whether {@code lease} is the one that the transaction has read at the key, and not one that it has named
- *
+ * @param keepLease whether {@code lease} is the one that the transaction has read at the key, and
+ *     not one that it has named
  * @hidden
  */
 @Internal
@@ -72,8 +73,9 @@ public record KeyWrite(
   }
 
   /**
-   * Returns the write of an append. It locks a unique key that never exists, right after the sequential key of the start
-   * revision. That key becomes the primary, so that the region with the end of the sequence decides the transaction.
+   * Returns the write of an append. It locks a unique key that never exists, right after the
+   * sequential key of the start revision. That key becomes the primary, so that the region with the
+   * end of the sequence decides the transaction.
    */
   static KeyWrite append(TxnOp.Append append, long start, Bytes unique, int sub) {
     Bytes placeholder = SequentialKeys.of(append.prefix(), start).next().concat(unique);

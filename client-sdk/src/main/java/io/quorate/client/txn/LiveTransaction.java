@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of an interactive transaction, with its reads and writes so far. Owned by the transaction function.
- * Thread-safe.
+ * One attempt of an interactive transaction, with its reads and writes so far. Owned by the
+ * transaction function. Thread-safe.
  */
 final class LiveTransaction implements Transaction {
   private final StartReads reads;
@@ -39,7 +39,10 @@ final class LiveTransaction implements Transaction {
   @GuardedBy("this")
   private final Map<Bytes, KeyWrite> changes = new LinkedHashMap<>();
 
-  /** Updates, and puts that keep a deadline, of keys that the transaction does not know, in their order. */
+  /**
+   * Updates, and puts that keep a deadline, of keys that the transaction does not know, in their
+   * order.
+   */
   private final NavigableMap<Bytes, List<TxnOp>> updates = new TreeMap<>();
 
   private final Set<KeyRange> readSet = new LinkedHashSet<>();
@@ -103,7 +106,10 @@ final class LiveTransaction implements Transaction {
     return own.find(key);
   }
 
-  /** Puts the result of updates. The time to live continues only if all writes of the key in this transaction keep it. */
+  /**
+   * Puts the result of updates. The time to live continues only if all writes of the key in this
+   * transaction keep it.
+   */
   @GuardedBy("this")
   private void putAfter(
       Bytes key,
@@ -162,8 +168,7 @@ final class LiveTransaction implements Transaction {
 
   private synchronized void evaluateAll(KeyRange range, List<KeyValue> below) {
     for (Bytes key : updatedIn(range)) {
-      var unused =
-          evaluate(key, below.stream().filter(kv -> kv.key().equals(key)).findFirst());
+      evaluate(key, below.stream().filter(kv -> kv.key().equals(key)).findFirst());
     }
   }
 
@@ -317,8 +322,9 @@ final class LiveTransaction implements Transaction {
   record Work(List<KeyWrite> writes, List<KeyRange> readSet) {}
 
   /**
-   * Ends the transaction function. Reads the keys with several kinds of updates, or with a deadline to keep. A cluster without blind writes also
-   * needs the reads of deleted keys, since the deletion of a missing key is not a write.
+   * Ends the transaction function. Reads the keys with several kinds of updates, or with a deadline
+   * to keep. A cluster without blind writes also needs the reads of deleted keys, since the
+   * deletion of a missing key is not a write.
    */
   CompletableFuture<Work> finish() {
     boolean blind = reads.requests().hasKeyOperations();

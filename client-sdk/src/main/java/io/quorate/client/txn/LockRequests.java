@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests about locks of other transactions to regions. Implemented by the client. Thread-safe, never blocks.
+ * Sends requests about locks of other transactions to regions. Implemented by the client.
+ * Thread-safe, never blocks.
  *
  * @hidden
  */
@@ -24,7 +25,10 @@ public interface LockRequests {
   CompletableFuture<PrimaryState> check(
       TransactionId id, long pushAbove, boolean rollBackAbsent, long deadlineNanos);
 
-  /** Same, through the store of a lock whose primary key this client may not know. That store also resolves the lock. */
+  /**
+   * Same, through the store of a lock whose primary key this client may not know. That store also
+   * resolves the lock.
+   */
   default CompletableFuture<PrimaryState> checkAt(
       TransactionId id, KeyRange lock, long pushAbove, long deadlineNanos) {
     return unsupported();
@@ -80,7 +84,9 @@ public interface LockRequests {
     return unsupported();
   }
 
-  /** For implementations that were written against an earlier release. Callers then wait and retry. */
+  /**
+   * For implementations that were written against an earlier release. Callers then wait and retry.
+   */
   private static <T> CompletableFuture<T> unsupported() {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("request not implemented"));
@@ -101,8 +107,8 @@ public interface LockRequests {
    *
    * @param range one key, if {@code since} is above 0
    * @param writes whether the request conflicts with read locks, too, and needs the key exclusively
-   * @param since start revision of the transaction's first run; the oldest waiter is first in the queue. 0: the waiter
-   *     takes no lock and only waits until no lock is left
+   * @param since start revision of the transaction's first run; the oldest waiter is first in the
+   *     queue. 0: the waiter takes no lock and only waits until no lock is left
    * @param self transaction whose own locks are ignored; empty: none
    * @param patienceMillis maximum time to wait; 0: respond immediately
    */
@@ -116,7 +122,10 @@ public interface LockRequests {
    */
   record Waited(boolean free, List<ForeignLock> locks) {}
 
-  /** Waits at the leader of the keys' region. The result is only a hint: the wait may end early or fail. */
+  /**
+   * Waits at the leader of the keys' region. The result is only a hint: the wait may end early or
+   * fail.
+   */
   CompletableFuture<Waited> await(Wait wait, long deadlineNanos);
 
   /** Leaves the lock wait queue of a key. A failure does no harm. */
@@ -125,7 +134,10 @@ public interface LockRequests {
   /** Deletes the record of a committed transaction that has no locks left. */
   CompletableFuture<Void> forget(TransactionId id, long deadlineNanos);
 
-  /** Returns a future that completes after the delay, and fails when the client is closed. It may be cancelled. */
+  /**
+   * Returns a future that completes after the delay, and fails when the client is closed. It may be
+   * cancelled.
+   */
   CompletableFuture<Void> pause(long nanos);
 
   /** Like {@link #resolve}, but completes only when no key of a deleted range remains. */

@@ -6,6 +6,7 @@ import io.quorate.client.txn.LockRequests.Wait;
 import io.quorate.client.txn.LockVerdict.RequestKind;
 import io.quorate.client.txn.PrimaryState.Committed;
 import io.quorate.client.txn.PrimaryState.RolledBack;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
@@ -20,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Resolves lock conflicts with other transactions: it requests their state from their primaries, applies the decisions,
- * and waits for live owners. Decides nothing itself. Owned by a client or by a store's loop. Thread-safe, never blocks.
+ * Resolves lock conflicts with other transactions: it requests their state from their primaries,
+ * applies the decisions, and waits for live owners. Decides nothing itself. Owned by a client or by
+ * a store's loop. Thread-safe, never blocks.
  *
  * @hidden
  */
@@ -35,13 +37,21 @@ public final class LockResolver {
   /** A request that has more lock conflicts than this, one after the other, is delayed. */
   private static final int QUICK_TRIES = 4;
 
-  /** Maximum wait for a lock. After it, the state of the owner is requested again, since the owner may have died. */
+  /**
+   * Maximum wait for a lock. After it, the state of the owner is requested again, since the owner
+   * may have died.
+   */
   private static final long TIMEOUT_MILLIS = 200;
 
-  /** A transaction that waits while it holds locks goes first in the queue, since others may wait for its locks. */
+  /**
+   * A transaction that waits while it holds locks goes first in the queue, since others may wait
+   * for its locks.
+   */
   private static final long OF_ALL_FIRST = 1;
 
-  /** Timeout of the message that leaves a queue. A queue place expires by itself after that time. */
+  /**
+   * Timeout of the message that leaves a queue. A queue place expires by itself after that time.
+   */
   private static final long GIVE_BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Query(Bytes id, long pushAbove, boolean rollBackAbsent) {}
@@ -55,7 +65,8 @@ public final class LockResolver {
   /**
    * Creates a resolver.
    *
-   * @param limits sets the maximum number of transactions to resolve at the same time, and the delays
+   * @param limits sets the maximum number of transactions to resolve at the same time, and the
+   *     delays
    */
   public LockResolver(LockRequests requests, TransactionLimits limits) {
     this.requests = requests;
@@ -85,8 +96,8 @@ public final class LockResolver {
   private record Found(Group group, LockVerdict verdict) {}
 
   /**
-   * Resolves the locks that are older than their time to live. Does not wait. Owners of younger locks are probably
-   * live, so their state is requested only after a wait.
+   * Resolves the locks that are older than their time to live. Does not wait. Owners of younger
+   * locks are probably live, so their state is requested only after a wait.
    *
    * @return the remaining locks
    */
@@ -107,7 +118,8 @@ public final class LockResolver {
   }
 
   /**
-   * Returns a future that completes when the locks that block a write are resolved, or when it is time to retry.
+   * Returns a future that completes when the locks that block a write are resolved, or when it is
+   * time to retry.
    *
    * @param tries number of earlier attempts, 0 or more
    */
@@ -158,14 +170,16 @@ public final class LockResolver {
     return awaitFree(wait, List.of(), 0, deadlineNanos);
   }
 
-  /** Reserves ranges of one region, or ends their reservation. Returns whether they are reserved. */
+  /**
+   * Reserves ranges of one region, or ends their reservation. Returns whether they are reserved.
+   */
   CompletableFuture<Boolean> reserve(LockRequests.Reserve request, long deadlineNanos) {
     return requests.reserve(request, deadlineNanos);
   }
 
   /** Leaves the lock wait queue of a key. */
   void giveBack(Bytes key, Bytes self) {
-    var unused = requests.giveBack(key, self, System.nanoTime() + GIVE_BACK_NANOS);
+    Futures.ignore(requests.giveBack(key, self, System.nanoTime() + GIVE_BACK_NANOS));
   }
 
   /** Waits a short time for a lock, on behalf of a transaction that holds other locks. */
@@ -181,8 +195,8 @@ public final class LockResolver {
   }
 
   /**
-   * Waits in a queue, and resolves the locks of dead owners between two waits. A failed wait ends with a delay, since
-   * the caller retries anyway.
+   * Waits in a queue, and resolves the locks of dead owners between two waits. A failed wait ends
+   * with a delay, since the caller retries anyway.
    */
   private CompletableFuture<Void> awaitFree(
       Wait wait, List<ForeignLock> known, int tries, long deadlineNanos) {
@@ -210,13 +224,17 @@ public final class LockResolver {
         .exceptionallyCompose(failure -> pause(tries + 1));
   }
 
-  /** A write need not wait for the end of a range deletion: once that is committed, the region clears the keys that a retry needs. */
+  /**
+   * A write need not wait for the end of a range deletion: once that is committed, the region
+   * clears the keys that a retry needs.
+   */
   private static boolean isDeletion(ForeignLock lock) {
     return lock.write() && !lock.range().isSingle();
   }
 
   /**
-   * Returns the state of a transaction. Rolls it back if its heartbeats have stopped for longer than its time to live.
+   * Returns the state of a transaction. Rolls it back if its heartbeats have stopped for longer
+   * than its time to live.
    */
   public CompletableFuture<TransactionStatus> status(TransactionId id, long deadlineNanos) {
     return requests.check(id, 0, /* rollBackAbsent= */ false, deadlineNanos).thenApply(state -> {
@@ -270,7 +288,8 @@ public final class LockResolver {
   }
 
   /**
-   * Returns the state of a transaction for a user who has met its locks. If it is decided, resolves all its locks in their region.
+   * Returns the state of a transaction for a user who has met its locks. If it is decided, resolves
+   * all its locks in their region.
    *
    * @param locks of one transaction, at least one
    * @param pushAbove revision of the user's read; 0 for none
@@ -336,9 +355,9 @@ public final class LockResolver {
     if (others != null) {
       return others;
     }
-    var unused = requests
-        .check(owner, query.pushAbove(), query.rollBackAbsent(), deadlineNanos)
-        .whenComplete((state, failure) -> {
+    Futures.onComplete(
+        requests.check(owner, query.pushAbove(), query.rollBackAbsent(), deadlineNanos),
+        (state, failure) -> {
           pendingQueries.remove(query, own);
           if (failure == null) {
             own.complete(state);

@@ -13,14 +13,17 @@ enum LockVerdict {
   /** Wait for the owner. */
   WAIT,
   /**
-   * The primary has no record of the transaction, either not yet or not any more. In the second case the lock is also
-   * gone. Check the lock again after a delay.
+   * The primary has no record of the transaction, either not yet or not any more. In the second
+   * case the lock is also gone. Check the lock again after a delay.
    */
   CHECK_AGAIN;
 
   /** Kind of the blocked request. */
   enum RequestKind {
-    /** Reads the newest version of a key. The primary's state was requested after the read had started. */
+    /**
+     * Reads the newest version of a key. The primary's state was requested after the read had
+     * started.
+     */
     GET,
     /** Reads at a revision. The primary was asked to commit only above it. */
     READ_AT,

@@ -5,7 +5,6 @@ import java.util.List;
 
 /**
  * @deprecated use {@link KeyLockedException}
- *
  * @hidden
  */
 @Internal

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The writes of a transaction so far, merged with the state that it reads. Pure. Owned by one transaction. Not
- * thread-safe.
+ * The writes of a transaction so far, merged with the state that it reads. Pure. Owned by one
+ * transaction. Not thread-safe.
  */
 final class OwnWrites {
   /** An empty value marks a deleted key. */

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads many keys, a limited number at a time. Requests for one store share its messages. Stateless.
+ * Reads many keys, a limited number at a time. Requests for one store share its messages.
+ * Stateless.
  *
  * @hidden
  */

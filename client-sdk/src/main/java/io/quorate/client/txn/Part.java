@@ -12,7 +12,6 @@ import java.util.List;
  * @param number number within the transaction; 0 before the coordinator assigns one
  * @param writes ordered by {@link KeyWrite#sub}
  * @param reads ranges that must not have changed
- *
  * @hidden
  */
 @Internal

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to delete a range of any size at one revision. It locks the range in each region, counts the keys under the locks,
- * gives each lock the position of its first event, and commits. The regions then write the tombstones step by step. The first
- * possible key of the range has a lock of its own, the primary, so that one small entry decides. Used once.
+ * One attempt to delete a range of any size at one revision. It locks the range in each region,
+ * counts the keys under the locks, gives each lock the position of its first event, and commits.
+ * The regions then write the tombstones step by step. The first possible key of the range has a
+ * lock of its own, the primary, so that one small entry decides. Used once.
  */
 final class RangeDeletion {
   /** Number of regions that count their keys at the same time. */

@@ -1,6 +1,7 @@
 package io.quorate.client.txn;
 
 import io.quorate.client.txn.LockRequests.Reserve;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
@@ -10,9 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Reserves the keys of a transaction at the leaders of their regions, before it takes its start revision. Other writes of these keys
- * then wait, so the attempt meets no new conflict. A reservation is only a hint: the commit checks the reads as always, and an
- * attempt also runs if its reservation has failed. Thread-safe.
+ * Reserves the keys of a transaction at the leaders of their regions, before it takes its start
+ * revision. Other writes of these keys then wait, so the attempt meets no new conflict. A
+ * reservation is only a hint: the commit checks the reads as always, and an attempt also runs if
+ * its reservation has failed. Thread-safe.
  */
 /* Regions are reserved in key order, and a transaction never waits while it holds a later region. So there is no circular wait. */
 record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMillis) {
@@ -20,7 +22,10 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
   private static final long WAIT_MILLIS = 1000;
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Returns a future that completes when the next attempt may start. It takes over the reservation of the failed one. */
+  /**
+   * Returns a future that completes when the next attempt may start. It takes over the reservation
+   * of the failed one.
+   */
   CompletableFuture<Void> reserve(Attempt failed, Attempt next, long deadlineNanos) {
     CompletableFuture<Boolean> kept = failed.reserved().equals(next.reserved())
         ? renew(failed, next, deadlineNanos)
@@ -47,10 +52,10 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
     }
     CompletableFuture<Void> timer = requests.pause(
         TimeUnit.MILLISECONDS.toNanos(Math.min(ttlMillis, Protocol.MAX_RESERVATION_MILLIS) / 3));
-    var unused = function.whenComplete((value, failure) -> timer.cancel(false));
-    var unusedToo = timer
+    Futures.onComplete(function, (value, failure) -> timer.cancel(false));
+    Futures.ignore(timer
         .thenCompose(due -> renew(attempt, attempt, deadlineNanos))
-        .thenAccept(kept -> keep(attempt, function, deadlineNanos));
+        .thenAccept(kept -> keep(attempt, function, deadlineNanos)));
   }
 
   private CompletableFuture<Void> acquire(Attempt attempt, long deadlineNanos) {
@@ -75,7 +80,9 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
             : await(request, deadlineNanos));
   }
 
-  /** Ends the reservation of an attempt. The future never fails: a reservation also ends by itself. */
+  /**
+   * Ends the reservation of an attempt. The future never fails: a reservation also ends by itself.
+   */
   CompletableFuture<Boolean> release(Attempt attempt) {
     return attempt.reserved().isEmpty()
         ? CompletableFuture.completedFuture(true)

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the result of a range request from its keys, as a region does (etcd server/etcdserver/txn/range.go): filter,
- * sort, limit. None of them affects the count. Pure.
+ * Builds the result of a range request from its keys, as a region does (etcd
+ * server/etcdserver/txn/range.go): filter, sort, limit. None of them affects the count. Pure.
  */
 final class RangeSelection {
   private RangeSelection() {}

@@ -9,6 +9,7 @@ import io.quorate.client.call.RegionClient;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.LockRequests.Wait;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
@@ -28,7 +29,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends the requests that check, await and resolve locks to regions, and converts their responses. Owned by a client. Thread-safe.
+ * Sends the requests that check, await and resolve locks to regions, and converts their responses.
+ * Owned by a client. Thread-safe.
  *
  * @hidden
  */
@@ -149,7 +151,10 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     return resolve(TxnMessages.resolution(id, state), ranges, /* all= */ true, deadlineNanos);
   }
 
-  /** Resolves the locks in each region of the ranges. Plans again where a region was split or merged meanwhile. */
+  /**
+   * Resolves the locks in each region of the ranges. Plans again where a region was split or merged
+   * meanwhile.
+   */
   private CompletableFuture<Integer> resolve(
       Resolution without, List<KeyRange> ranges, boolean all, long deadlineNanos) {
     CompletableFuture<List<Piece>> pieces = CompletableFuture.completedFuture(List.of());
@@ -177,7 +182,10 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     });
   }
 
-  /** @param all whether to continue until a deleted range has no key left. Each step has the time of the first one */
+  /**
+   * @param all whether to continue until a deleted range has no key left. Each step has the time of
+   *     the first one
+   */
   CompletableFuture<Integer> resolve(
       Resolution resolution, KeyRange span, boolean all, long deadlineNanos) {
     CompletableFuture<Integer> released = new CompletableFuture<>();
@@ -191,8 +199,8 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
       boolean all,
       long stepNanos,
       CompletableFuture<Integer> released) {
-    var unused = resolveOnce(resolution, span, System.nanoTime() + stepNanos)
-        .whenComplete((response, failure) -> {
+    Futures.onComplete(
+        resolveOnce(resolution, span, System.nanoTime() + stepNanos), (response, failure) -> {
           if (failure != null) {
             released.completeExceptionally(failure);
           } else if (all && response.getMore()) {

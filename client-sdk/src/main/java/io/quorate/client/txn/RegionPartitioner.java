@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the reads and writes of a transaction by region, using the current routes. Created for one call. Its steps
- * run one after the other.
+ * Divides the reads and writes of a transaction by region, using the current routes. Created for
+ * one call. Its steps run one after the other.
  */
 final class RegionPartitioner {
   /** Reads and writes in one region. */
@@ -50,8 +50,8 @@ final class RegionPartitioner {
   }
 
   /**
-   * Returns the parts in key order of their regions. Fails if the route of a region cannot be found before the
-   * deadline.
+   * Returns the parts in key order of their regions. Fails if the route of a region cannot be found
+   * before the deadline.
    */
   CompletableFuture<List<Part>> partition() {
     while (!writes.isEmpty() || !reads.isEmpty()) {

@@ -33,7 +33,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends the requests of transactions to regions, and converts their responses. Owned by a client. Thread-safe.
+ * Sends the requests of transactions to regions, and converts their responses. Owned by a client.
+ * Thread-safe.
  *
  * @hidden
  */
@@ -122,7 +123,10 @@ public final class RegionTxnCalls implements CommitRequests {
             : CompletableFuture.failedFuture(failure));
   }
 
-  /** Resolves the locks of finished transactions and reads again. Fails if a lock belongs to a live transaction. */
+  /**
+   * Resolves the locks of finished transactions and reads again. Fails if a lock belongs to a live
+   * transaction.
+   */
   private CompletableFuture<RangeResult> readAgain(
       KeyRange range,
       RangeOptions options,

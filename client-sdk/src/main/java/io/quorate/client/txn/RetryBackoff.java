@@ -2,6 +2,7 @@ package io.quorate.client.txn;
 
 import io.quorate.client.UnavailableException;
 import io.quorate.client.txn.CommitStep.Conflict;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.util.Collection;
 import java.util.HashSet;
@@ -13,9 +14,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prepares the next run of a transaction after a conflict. It waits in the lock wait queue of every key that had a
- * conflict. If that cannot help, it reserves all its keys. If the key is unknown, it waits for a random time that grows with each attempt, so that conflicting
- * transactions separate. Thread-safe.
+ * Prepares the next run of a transaction after a conflict. It waits in the lock wait queue of every
+ * key that had a conflict. If that cannot help, it reserves all its keys. If the key is unknown, it
+ * waits for a random time that grows with each attempt, so that conflicting transactions separate.
+ * Thread-safe.
  */
 /*
  * The queues are entered in key order, each while the places in earlier ones are kept. So there is no circular wait,
@@ -28,8 +30,8 @@ record RetryBackoff(
 
   private static final long LATCH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
   /**
-   * Up to this attempt no delay is needed after a wait in the queues. Queue places are only hints, so a delay follows
-   * when they do not help.
+   * Up to this attempt no delay is needed after a wait in the queues. Queue places are only hints,
+   * so a delay follows when they do not help.
    */
   private static final int WITHOUT_PAUSE = 32;
 
@@ -59,7 +61,7 @@ record RetryBackoff(
             .delayMillis(failed.number(), ThreadLocalRandom.current().nextDouble());
     long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     if (failed.number() >= limits.attempts() || pause >= left) {
-      var unused = reserver().release(failed);
+      Futures.ignore(reserver().release(failed));
       return CompletableFuture.failedFuture(notCommitted(failed, conflict));
     }
     CompletableFuture<Void> ready = pause == 0
@@ -101,7 +103,10 @@ record RetryBackoff(
     return ready;
   }
 
-  /** An attempt with a reservation never waits for a latch, whose holder may wait for the reservation. */
+  /**
+   * An attempt with a reservation never waits for a latch, whose holder may wait for the
+   * reservation.
+   */
   private CompletableFuture<Void> awaitReservation(
       Attempt failed, Attempt next, ConflictException met, long deadlineNanos) {
     return (failed.reserved().isEmpty()
@@ -117,7 +122,10 @@ record RetryBackoff(
         .toArray(CompletableFuture[]::new));
   }
 
-  /** Waits for the other transactions of this client on the keys that the next attempt will probably write. */
+  /**
+   * Waits for the other transactions of this client on the keys that the next attempt will probably
+   * write.
+   */
   private CompletableFuture<Void> awaitLatches(
       Attempt next, ConflictException conflict, long deadlineNanos) {
     Set<Bytes> keys = new HashSet<>(conflict.readAndWritten());
@@ -132,7 +140,9 @@ record RetryBackoff(
     return granted;
   }
 
-  /** Ends the wait for latches at the deadline, or if their holders have not changed for some time. */
+  /**
+   * Ends the wait for latches at the deadline, or if their holders have not changed for some time.
+   */
   private void watchHolders(Bytes attempt, CompletableFuture<Void> granted, long deadlineNanos) {
     if (granted.isDone()) {
       return;
@@ -140,7 +150,7 @@ record RetryBackoff(
     Set<Bytes> holders = latches.blockers(attempt);
     CompletableFuture<Void> timer =
         requests.pause(Math.min(LATCH_WAIT_NANOS, deadlineNanos - System.nanoTime()));
-    var unused = timer.whenComplete((over, failure) -> {
+    Futures.onComplete(timer, (over, failure) -> {
       if (failure != null || deadlineNanos - System.nanoTime() <= 0) {
         latches.cancel(attempt);
       } else if (latches.blockers(attempt).equals(holders)) {
@@ -149,18 +159,18 @@ record RetryBackoff(
         watchHolders(attempt, granted, deadlineNanos);
       }
     });
-    var unusedToo = granted.thenRun(() -> timer.cancel(false));
+    Futures.ignore(granted.thenRun(() -> timer.cancel(false)));
   }
 
   /** Releases everything of an attempt that has written nothing, and after which none follows. */
   void end(Attempt attempt) {
-    var unused = reserver().release(attempt);
+    Futures.ignore(reserver().release(attempt));
     leaveQueues(attempt);
   }
 
   /** Releases everything of a committed attempt. Its locks have ended its turns. */
   void onCommitted(Attempt attempt) {
-    var unused = reserver().release(attempt);
+    Futures.ignore(reserver().release(attempt));
     latches.release(attempt.id());
     attempt.ticket().release();
   }

@@ -9,14 +9,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Plans conditional writes at a revision that may be outdated (docs/protocols/round-trips.md). Only a prewrite can prove such reads
- * current, so there is a plan only if the transaction succeeds and writes. Owned by a {@link TransactionClient}. Thread-safe.
+ * Plans conditional writes at a revision that may be outdated (docs/protocols/round-trips.md). Only
+ * a prewrite can prove such reads current, so there is a plan only if the transaction succeeds and
+ * writes. Owned by a {@link TransactionClient}. Thread-safe.
  */
 final class Speculation {
-  /** Compares are assumed to hold after so many transactions in a row for which they did. A wrong assumption costs a rollback. */
+  /**
+   * Compares are assumed to hold after so many transactions in a row for which they did. A wrong
+   * assumption costs a rollback.
+   */
   private static final int MIN_SUCCESSES = 2;
 
-  /** @param confirmed completes when the compares are known to choose the plan's path, or fails with a {@link ConflictException} */
+  /**
+   * @param confirmed completes when the compares are known to choose the plan's path, or fails with
+   *     a {@link ConflictException}
+   */
   record Guess(AttemptPlan plan, CompletableFuture<Void> confirmed) {}
 
   private final AtomicInteger successes = new AtomicInteger();

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param start the start revision
  * @param maxKeys maximum number of keys in a range that must be read completely
- * @param yields whether to end the attempt at a lock of a live transaction. A transaction that writes would conflict
- *     with that one anyway, and repeated pushes of its commit revision could prevent it from ever committing
+ * @param yields whether to end the attempt at a lock of a live transaction. A transaction that
+ *     writes would conflict with that one anyway, and repeated pushes of its commit revision could
+ *     prevent it from ever committing
  * @param memory receives the size of everything that is read
  */
 record StartReads(
@@ -72,7 +73,10 @@ record StartReads(
         : requests.range(range, options, /* yields= */ false, deadlineNanos, memory);
   }
 
-  /** Adds the ranges that are needed completely to the state. Returns the results of the other reads by operation. */
+  /**
+   * Adds the ranges that are needed completely to the state. Returns the results of the other reads
+   * by operation.
+   */
   CompletableFuture<Map<Integer, RangeResult>> fetch(TxnReads reads, StartState into) {
     List<CompletableFuture<?>> all = new ArrayList<>();
     reads

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The known part of the state at a transaction's start revision: the keys of all ranges that were read. Pure. Owned by
- * one transaction. Not thread-safe.
+ * The known part of the state at a transaction's start revision: the keys of all ranges that were
+ * read. Pure. Owned by one transaction. Not thread-safe.
  */
 final class StartState {
   private record Known(KeyValue kv, boolean whole) {}

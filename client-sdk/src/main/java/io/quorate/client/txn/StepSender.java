@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one step of a transaction to its region, with the secret that proves its coordinator. Thread-safe. */
+/**
+ * Sends one step of a transaction to its region, with the secret that proves its coordinator.
+ * Thread-safe.
+ */
 record StepSender(RegionClient regions, TxnSecret secret) {
   <T> CompletableFuture<T> atPrimary(
       TransactionId id,

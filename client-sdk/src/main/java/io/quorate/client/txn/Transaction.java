@@ -15,11 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A running transaction. It reads the state at one revision, and its own writes. The writes are committed atomically
- * after the function has ended. Valid for one attempt: the function may run again with a new object, and must not keep
- * this one. Thread-safe.
- * <p>For keys that the transaction itself has written, revisions and version are 0, since they are not known before the
- * commit.
+ * A running transaction. It reads the state at one revision, and its own writes. The writes are
+ * committed atomically after the function has ended. Valid for one attempt: the function may run
+ * again with a new object, and must not keep this one. Thread-safe.
+ *
+ * <p>For keys that the transaction itself has written, revisions and version are 0, since they are
+ * not known before the commit.
  */
 @Api
 public interface Transaction {
@@ -34,7 +35,10 @@ public interface Transaction {
     return ParallelReads.of(keys, this::get);
   }
 
-  /** Reads keys of a range. The transaction conflicts with every later put or delete in the whole range. */
+  /**
+   * Reads keys of a range. The transaction conflicts with every later put or delete in the whole
+   * range.
+   */
   CompletableFuture<RangeResult> range(KeyRange range, RangeOptions options);
 
   /** Reads all keys of a range in key order. */
@@ -60,7 +64,10 @@ public interface Transaction {
     values.forEach(this::put);
   }
 
-  /** Adds to the number at a key. Other writes of the key are no conflicts, unless the transaction also reads it. */
+  /**
+   * Adds to the number at a key. Other writes of the key are no conflicts, unless the transaction
+   * also reads it.
+   */
   default void add(Bytes key, long delta) {
     write(TxnOp.add(key, delta));
   }
@@ -75,13 +82,17 @@ public interface Transaction {
     write(TxnOp.max(key, number));
   }
 
-  /** Puts the key that consists of the prefix and the commit revision. At most once in a transaction. */
+  /**
+   * Puts the key that consists of the prefix and the commit revision. At most once in a
+   * transaction.
+   */
   default void append(Bytes prefix, Bytes value) {
     write(TxnOp.append(prefix, value));
   }
 
   /**
-   * Adds a write that has no result before the commit: a put with a lease or a time to live, an update or an append.
+   * Adds a write that has no result before the commit: a put with a lease or a time to live, an
+   * update or an append.
    *
    * @throws IllegalArgumentException for any other operation
    */

@@ -16,9 +16,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the first attempts that a client runs at the same time. Further transactions wait in the order of their arrival, without a
- * start revision and without locks. Later attempts need no admission: they wait for latches or in the queues of their keys.
- * Thread-safe.
+ * Limits the first attempts that a client runs at the same time. Further transactions wait in the
+ * order of their arrival, without a start revision and without locks. Later attempts need no
+ * admission: they wait for latches or in the queues of their keys. Thread-safe.
  */
 final class TransactionAdmission {
   static final int MAX_RUNNING = 256;
@@ -27,7 +27,10 @@ final class TransactionAdmission {
   /** A function that takes longer stops counting, since it may wait for other transactions. */
   private static final long SLOW_FUNCTION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A transaction does not start with less than this time left, or half of its timeout if that is less. */
+  /**
+   * A transaction does not start with less than this time left, or half of its timeout if that is
+   * less.
+   */
   private static final long ENOUGH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The permission for one attempt to run. */
@@ -44,7 +47,7 @@ final class TransactionAdmission {
     void onFunctionStarted() {
       CompletableFuture<Void> timer = pause.apply(SLOW_FUNCTION_NANOS);
       slow = timer;
-      var unused = timer.thenRun(this::release);
+      Futures.ignore(timer.thenRun(this::release));
     }
 
     void onFunctionEnded() {
@@ -78,7 +81,10 @@ final class TransactionAdmission {
   @GuardedBy("this")
   private int running;
 
-  /** One thread at a time starts waiting transactions, so that those that end immediately cause no recursion. */
+  /**
+   * One thread at a time starts waiting transactions, so that those that end immediately cause no
+   * recursion.
+   */
   @GuardedBy("this")
   private boolean admitting;
 
@@ -92,7 +98,10 @@ final class TransactionAdmission {
     this.clock = clock;
   }
 
-  /** Returns a ticket when the transaction may start. Fails as busy if too many wait, or if too little of its time remains. */
+  /**
+   * Returns a ticket when the transaction may start. Fails as busy if too many wait, or if too
+   * little of its time remains.
+   */
   CompletableFuture<Ticket> enter(long timeoutNanos) {
     Ticket ticket = new Ticket(timeoutNanos);
     CompletableFuture<Ticket> admitted = new CompletableFuture<>();
@@ -113,7 +122,7 @@ final class TransactionAdmission {
     }
     CompletableFuture<Void> timer =
         pause.apply(timeoutNanos - Math.min(ENOUGH_NANOS, timeoutNanos / 2));
-    var unused = timer.whenComplete((over, closed) -> {
+    Futures.onComplete(timer, (over, closed) -> {
       if (leave(ticket, servedBefore, since)) {
         admitted.completeExceptionally(
             closed == null

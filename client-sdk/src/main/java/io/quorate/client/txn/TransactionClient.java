@@ -28,8 +28,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs transactions on any keys. They are strictly serializable. Owned by the client. Thread-safe. Futures may complete
- * on I/O threads; the client's public methods complete them on callback threads.
+ * Runs transactions on any keys. They are strictly serializable. Owned by the client. Thread-safe.
+ * Futures may complete on I/O threads; the client's public methods complete them on callback
+ * threads.
  *
  * @hidden
  */
@@ -56,8 +57,8 @@ public final class TransactionClient {
    * Created by the client.
    *
    * @param settling timeout of each request after the decision
-   * @param stepFilter called before each step of a commit over several regions; false ends the commit there, as if the
-   *     process had died
+   * @param stepFilter called before each step of a commit over several regions; false ends the
+   *     commit there, as if the process had died
    */
   public TransactionClient(
       CommitRequests requests,
@@ -89,11 +90,12 @@ public final class TransactionClient {
   }
 
   /**
-   * Runs a function on the state at one revision, and commits its writes if its reads have not changed. Otherwise runs
-   * it again. If the function fails, nothing is written.
+   * Runs a function on the state at one revision, and commits its writes if its reads have not
+   * changed. Otherwise runs it again. If the function fails, nothing is written.
    *
    * @param body runs on the callback threads, possibly several times
-   * @return fails with {@link OutcomeUnknownException}, which contains the transaction id, if the outcome is unknown
+   * @return fails with {@link OutcomeUnknownException}, which contains the transaction id, if the
+   *     outcome is unknown
    */
   public <T> CompletableFuture<Committed<T>> transact(
       Function<Transaction, CompletableFuture<T>> body, long deadlineNanos) {
@@ -148,7 +150,8 @@ public final class TransactionClient {
   }
 
   /**
-   * A function that still has conflicts after many attempts may only read. Its reads then pass locks like other reads.
+   * A function that still has conflicts after many attempts may only read. Its reads then pass
+   * locks like other reads.
    */
   private CompletableFuture<LiveTransaction> begin(Attempt attempt, long deadlineNanos) {
     boolean yields = attempt.number() <= YIELDING_ATTEMPTS;
@@ -205,8 +208,8 @@ public final class TransactionClient {
   }
 
   /**
-   * Commits the writes of a function. After a conflict at keys that the function has not read, its result is still
-   * valid. Then only the commit is repeated.
+   * Commits the writes of a function. After a conflict at keys that the function has not read, its
+   * result is still valid. Then only the commit is repeated.
    */
   private CompletableFuture<Long> commitDespiteBlindWrites(
       Attempt attempt, long start, LiveTransaction.Work work, long deadlineNanos) {
@@ -262,8 +265,9 @@ public final class TransactionClient {
   }
 
   /**
-   * Starts a conditional write at the newest known revision, without waiting for PD (docs/protocols/round-trips.md). PD's revision is
-   * requested meanwhile, for the case that its compares fail.
+   * Starts a conditional write at the newest known revision, without waiting for PD
+   * (docs/protocols/round-trips.md). PD's revision is requested meanwhile, for the case that its
+   * compares fail.
    */
   private CompletableFuture<TxnResult> firstAttempt(
       Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
@@ -390,8 +394,8 @@ public final class TransactionClient {
   }
 
   /**
-   * Returns the state of a transaction whose outcome was unknown. Rolls it back if its heartbeats have stopped for
-   * longer than its time to live.
+   * Returns the state of a transaction whose outcome was unknown. Rolls it back if its heartbeats
+   * have stopped for longer than its time to live.
    */
   public CompletableFuture<TransactionStatus> status(TransactionId id, long deadlineNanos) {
     return resolver.status(id, deadlineNanos);

@@ -4,7 +4,8 @@ import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 
 /**
- * Unique id of one attempt of a transaction over several regions. Its text can be stored and parsed again.
+ * Unique id of one attempt of a transaction over several regions. Its text can be stored and parsed
+ * again.
  *
  * @param id 16 random bytes
  * @param start start revision

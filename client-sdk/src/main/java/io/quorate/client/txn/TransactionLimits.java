@@ -7,15 +7,18 @@ import java.time.Duration;
 /**
  * Limits of transactions over several regions.
  *
- * @param attempts maximum number of runs of a transaction that has conflicts, 1 or more; its deadline is a limit, too
+ * @param attempts maximum number of runs of a transaction that has conflicts, 1 or more; its
+ *     deadline is a limit, too
  * @param pause delay between two runs
- * @param lockTtl time without a heartbeat after which others may roll a transaction back, 100 ms or more
- * @param maxKeys maximum number of keys that a transaction writes, and of keys in a range that it must read completely
+ * @param lockTtl time without a heartbeat after which others may roll a transaction back, 100 ms or
+ *     more
+ * @param maxKeys maximum number of keys that a transaction writes, and of keys in a range that it
+ *     must read completely
  * @param maxBytes maximum size of its writes
  * @param partBytes maximum size of one request to a region, unless a single write is larger
  * @param maxConcurrentRequests maximum number of concurrent requests of one transaction
- * @param background maximum number of transactions that have returned their result and still commit other parts; beyond
- *     it, the result is returned after that
+ * @param background maximum number of transactions that have returned their result and still commit
+ *     other parts; beyond it, the result is returned after that
  * @param resolving maximum number of transactions of others to resolve at the same time
  */
 @Api
@@ -47,17 +50,15 @@ public record TransactionLimits(
     }
   }
 
-  /**
-   * @deprecated use {@link #maxConcurrentRequests}
-   */
+  /** @deprecated use {@link #maxConcurrentRequests} */
   @Deprecated
   public int lanes() {
     return maxConcurrentRequests;
   }
 
   /**
-   * Returns the defaults: 256 attempts with delays of 2 to 100 ms, lock TTL of 3 s, 20,000 keys, 16 MiB in parts of 1
-   * MiB.
+   * Returns the defaults: 256 attempts with delays of 2 to 100 ms, lock TTL of 3 s, 20,000 keys, 16
+   * MiB in parts of 1 MiB.
    */
   public static TransactionLimits defaults() {
     return new TransactionLimits(

@@ -14,6 +14,9 @@ public sealed interface TransactionStatus {
   /** The transaction is not decided yet, and its locks are live. Request the status again. */
   record Pending() implements TransactionStatus {}
 
-  /** There is no record of the transaction. The record is deleted after all regions have applied the decision. */
+  /**
+   * There is no record of the transaction. The record is deleted after all regions have applied the
+   * decision.
+   */
   record Forgotten() implements TransactionStatus {}
 }

@@ -22,7 +22,9 @@ import io.quorate.proto.TxnPut;
 import io.quorate.proto.TxnStateResponse;
 import java.util.List;
 
-/** Builds the requests of transactions, and translates the responses and refusals of regions. Pure. */
+/**
+ * Builds the requests of transactions, and translates the responses and refusals of regions. Pure.
+ */
 final class TxnMessages {
   private TxnMessages() {}
 

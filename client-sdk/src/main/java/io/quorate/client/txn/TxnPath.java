@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The branches that a transaction executes. All compares, also nested ones, are evaluated on the state before the
- * transaction. Pure.
+ * The branches that a transaction executes. All compares, also nested ones, are evaluated on the
+ * state before the transaction. Pure.
  *
  * @param compares evaluated conditions
  * @param succeeded whether all of them hold
@@ -31,7 +31,9 @@ record TxnPath(
     return new TxnPath(txn.compares(), succeeded, taken, nested);
   }
 
-  /** Passes every operation that is not a nested transaction to the consumer, in execution order. */
+  /**
+   * Passes every operation that is not a nested transaction to the consumer, in execution order.
+   */
   void forEach(Consumer<TxnOp> to) {
     int inner = 0;
     for (TxnOp op : operations) {
@@ -49,7 +51,10 @@ record TxnPath(
     nested.forEach(inner -> inner.evaluated(to));
   }
 
-  /** Passes every compare of a transaction to the consumer, including those of nested transactions in both branches. */
+  /**
+   * Passes every compare of a transaction to the consumer, including those of nested transactions
+   * in both branches.
+   */
   static void compares(Txn txn, Consumer<Compare> to) {
     txn.compares().forEach(to);
     for (List<TxnOp> branch : List.of(txn.success(), txn.failure())) {

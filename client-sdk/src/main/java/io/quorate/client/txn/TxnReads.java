@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Collects the reads that a transaction needs at its start revision before it can run. Pure. Created for one
- * transaction. Not thread-safe.
+ * Collects the reads that a transaction needs at its start revision before it can run. Pure.
+ * Created for one transaction. Not thread-safe.
  */
 final class TxnReads {
   /**
-   * A range operation that earlier writes of the transaction do not affect. Its result is that of a plain read.
+   * A range operation that earlier writes of the transaction do not affect. Its result is that of a
+   * plain read.
    *
    * @param place position among the operations of the path, without nested transactions
    * @param pinned whether the operation names a revision

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Validates transactions without data, with etcd's error messages (etcd server/etcdserver/api/v3rpc/key.go,
- * checkTxnRequest and checkIntervals). Pure.
+ * Validates transactions without data, with etcd's error messages (etcd
+ * server/etcdserver/api/v3rpc/key.go, checkTxnRequest and checkIntervals). Pure.
  */
 final class TxnRules {
   private TxnRules() {}
@@ -98,7 +98,10 @@ final class TxnRules {
         revision);
   }
 
-  /** Returns whether the operation is a put that lets the time to live of its key continue. Such a write needs a read of the key. */
+  /**
+   * Returns whether the operation is a put that lets the time to live of its key continue. Such a
+   * write needs a read of the key.
+   */
   static boolean keepsDeadline(TxnOp operation) {
     return operation instanceof TxnOp.Put put && put.options().keepDeadline();
   }

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Executes a path of a transaction like etcd (etcd server/etcdserver/txn/txn.go): the operations run in order, and each
- * sees the effects of earlier ones. The writes do not depend on the revision, the responses do. Pure. Used once.
+ * Executes a path of a transaction like etcd (etcd server/etcdserver/txn/txn.go): the operations
+ * run in order, and each sees the effects of earlier ones. The writes do not depend on the
+ * revision, the responses do. Pure. Used once.
  */
 final class TxnRun {
   private final StartState state;

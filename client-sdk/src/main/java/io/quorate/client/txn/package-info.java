@@ -1,6 +1,6 @@
 /**
- * Transactions over several regions: their reads and writes, the commit protocol, and the resolution of lock conflicts.
- * All decisions are pure functions.
+ * Transactions over several regions: their reads and writes, the commit protocol, and the
+ * resolution of lock conflicts. All decisions are pure functions.
  */
 @NullMarked
 package io.quorate.client.txn;

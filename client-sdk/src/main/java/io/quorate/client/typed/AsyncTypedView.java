@@ -18,7 +18,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link TypedView} whose methods return futures. They complete, and functions run, on the client's callback threads. Thread-safe. */
+/**
+ * A {@link TypedView} whose methods return futures. They complete, and functions run, on the
+ * client's callback threads. Thread-safe.
+ */
 public final class AsyncTypedView<K, V> {
   private final KvClient client;
   private final TypedOperations<K, V> operations;

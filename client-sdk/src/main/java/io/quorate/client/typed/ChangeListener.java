@@ -3,7 +3,10 @@ package io.quorate.client.typed;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
 
-/** Receives the changes of a typed view in revision order, on the client's callback threads, one call at a time. */
+/**
+ * Receives the changes of a typed view in revision order, on the client's callback threads, one
+ * call at a time.
+ */
 public interface ChangeListener<K, V> {
   void onChange(Change<K, V> change);
 

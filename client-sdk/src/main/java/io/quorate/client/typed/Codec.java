@@ -5,14 +5,15 @@ import io.quorate.model.KeyRange;
 import java.util.function.Function;
 
 /**
- * Converts keys or values to bytes and back. Implementations must be thread-safe. Ranges follow the order of the bytes.
- * {@link Codecs} has the usual ones.
+ * Converts keys or values to bytes and back. Implementations must be thread-safe. Ranges follow the
+ * order of the bytes. {@link Codecs} has the usual ones.
  */
 public interface Codec<T> {
   /**
    * Returns the stored form of a value.
    *
-   * @throws IllegalArgumentException if the value cannot be encoded without loss, or not be decoded again
+   * @throws IllegalArgumentException if the value cannot be encoded without loss, or not be decoded
+   *     again
    */
   Bytes encode(T value);
 

@@ -15,10 +15,15 @@ public final class Codecs {
   public static final Codec<Bytes> BYTES =
       Codec.of(bytes -> Objects.requireNonNull(bytes, "null cannot be stored"), bytes -> bytes);
 
-  /** UTF-8. Keys are ordered by code point. Refuses invalid text instead of replacing characters. */
+  /**
+   * UTF-8. Keys are ordered by code point. Refuses invalid text instead of replacing characters.
+   */
   public static final Codec<String> STRING = Codec.of(Utf8::encode, Utf8::decode);
 
-  /** Decimal text, as {@code add}, {@code min} and {@code max} use it. As keys, 10 is before 9: use {@link #ORDERED_LONG}. */
+  /**
+   * Decimal text, as {@code add}, {@code min} and {@code max} use it. As keys, 10 is before 9: use
+   * {@link #ORDERED_LONG}.
+   */
   public static final Codec<Long> LONG = Codec.of(
       NumberChange::format,
       bytes -> NumberChange.parse(bytes)
@@ -57,7 +62,10 @@ public final class Codecs {
 
   private Codecs() {}
 
-  /** Returns the codec of a protobuf message, for example {@code protobuf(Order.parser())}. For values. */
+  /**
+   * Returns the codec of a protobuf message, for example {@code protobuf(Order.parser())}. For
+   * values.
+   */
   public static <M extends MessageLite> Codec<M> protobuf(Parser<M> parser) {
     Function<Bytes, M> decoder = bytes -> {
       try {

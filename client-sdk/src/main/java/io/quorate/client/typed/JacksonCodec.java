@@ -9,8 +9,8 @@ import io.quorate.model.Bytes;
 import java.io.IOException;
 
 /**
- * Stores values as JSON. It reads what it has written, and refuses a value that would make later reads fail. The application must have
- * Jackson 2 ({@code jackson-databind}).
+ * Stores values as JSON. It reads what it has written, and refuses a value that would make later
+ * reads fail. The application must have Jackson 2 ({@code jackson-databind}).
  */
 public final class JacksonCodec<T> implements Codec<T> {
   private final ObjectReader reader;
@@ -34,7 +34,7 @@ public final class JacksonCodec<T> implements Codec<T> {
   public Bytes encode(T value) {
     try {
       Bytes json = Bytes.wrap(writer.writeValueAsBytes(value));
-      var unused = decode(json);
+      decode(json);
       return json;
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(

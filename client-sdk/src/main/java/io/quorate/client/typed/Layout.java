@@ -77,7 +77,10 @@ record Layout<K, V>(KeyRange all, Codec<K> keys, Codec<V> values) {
     return decode(values, kv.value(), "the value of key ", kv.key());
   }
 
-  /** Returns whether the stored bytes are a form of the value, although another writer may have chosen other bytes. */
+  /**
+   * Returns whether the stored bytes are a form of the value, although another writer may have
+   * chosen other bytes.
+   */
   boolean holds(KeyValue stored, V value) {
     try {
       V found = values.decode(stored.value());

@@ -15,8 +15,8 @@ import io.quorate.model.KeyRange;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The keys with one prefix, which they lack in requests and results. It protects against mistakes; roles protect against other
- * users. Holds no resources. Thread-safe.
+ * The keys with one prefix, which they lack in requests and results. It protects against mistakes;
+ * roles protect against other users. Holds no resources. Thread-safe.
  */
 public final class PrefixClient implements KvClient {
   private final KvClient whole;
@@ -37,7 +37,9 @@ public final class PrefixClient implements KvClient {
     return new PrefixClient(client, prefix);
   }
 
-  /** Returns a typed view of the keys with a further prefix. Its stored keys include both prefixes. */
+  /**
+   * Returns a typed view of the keys with a further prefix. Its stored keys include both prefixes.
+   */
   public <K, V> TypedView<K, V> view(Bytes prefix, Codec<K> keyCodec, Codec<V> valueCodec) {
     return TypedView.of(whole, keys.prefix().concat(prefix), keyCodec, valueCodec);
   }

@@ -10,7 +10,10 @@ import io.quorate.model.KeyRange;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Selects a page of the entries of a typed view. By default it has up to 1,000 entries in ascending key order. Immutable. */
+/**
+ * Selects a page of the entries of a typed view. By default it has up to 1,000 entries in ascending
+ * key order. Immutable.
+ */
 public final class Scan<K> {
   private static final int DEFAULT_LIMIT = 1_000;
 

@@ -9,11 +9,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of elements whose encoding keeps their order: tuples compare element by element, and a tuple comes before its
- * extensions. The encoding is that of FoundationDB's tuple layer. Immutable.
+ * A list of elements whose encoding keeps their order: tuples compare element by element, and a
+ * tuple comes before its extensions. The encoding is that of FoundationDB's tuple layer. Immutable.
  *
- * <p>Elements are null, {@link Bytes}, {@link String}, tuples, integers of up to 64 bits, {@link Double}, {@link Boolean}
- * and {@link UUID}. Elements of different types have this order. Smaller integer types become {@link Long}.
+ * <p>Elements are null, {@link Bytes}, {@link String}, tuples, integers of up to 64 bits,
+ * {@link Double}, {@link Boolean} and {@link UUID}. Elements of different types have this order.
+ * Smaller integer types become {@link Long}.
  */
 public final class Tuple implements Comparable<Tuple> {
   private final List<@Nullable Object> elements;

@@ -16,7 +16,10 @@ final class TupleFormat {
   private static final int STRING = 0x02;
   private static final int NESTED = 0x05;
 
-  /** The code of an integer is this one plus its length in bytes, or minus its length if it is negative. */
+  /**
+   * The code of an integer is this one plus its length in bytes, or minus its length if it is
+   * negative.
+   */
   private static final int ZERO = 0x14;
 
   private static final int DOUBLE = 0x21;

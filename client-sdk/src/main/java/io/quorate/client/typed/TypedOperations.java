@@ -59,7 +59,10 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
     return new TypedOperation<>(new TxnOp.Nested(txn), TxnResult::succeeded);
   }
 
-  /** Replaces the value if its bytes are those that this view would write. The result is empty if it is equal but has other bytes. */
+  /**
+   * Replaces the value if its bytes are those that this view would write. The result is empty if it
+   * is equal but has other bytes.
+   */
   TypedOperation<?, Optional<Boolean>> compareBytesAndSet(K key, V expected, V value) {
     Bytes stored = layout.key(key);
     Txn txn = new Txn(
@@ -84,7 +87,9 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
     return equal;
   }
 
-  /** Writes the result of the function for the version that a transaction has read, and returns it. */
+  /**
+   * Writes the result of the function for the version that a transaction has read, and returns it.
+   */
   Optional<V> update(
       K key,
       Optional<KeyValue> stored,
@@ -100,7 +105,7 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
 
   TypedOperation<?, Long> add(K key, long delta, NumberOptions options) {
     // Fail before the write if the view could not read a number.
-    var unused = layout.valueOf(new KeyValue(layout.key(key), NumberChange.format(0), 0, 0, 0, 0));
+    layout.valueOf(new KeyValue(layout.key(key), NumberChange.format(0), 0, 0, 0, 0));
     return new TypedOperation<>(
         new Operation.TimedUpdate(
             layout.key(key), new NumberChange(NumberChange.Kind.ADD, delta), options),
@@ -110,7 +115,7 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
   TypedOperation<?, K> append(K prefix, V value) {
     Bytes start = layout.key(prefix);
     // Fail before the write if the view could not read the new key.
-    var unused = layout.keyOf(SequentialKeys.of(start, 1));
+    layout.keyOf(SequentialKeys.of(start, 1));
     return new TypedOperation<>(
         new TxnOp.Append(start, layout.values().encode(value), 0),
         appended -> layout.keyOf(appended.key()));

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@link TypedView} within one attempt of a transaction. It sees the transaction's own writes. */
+/**
+ * A {@link TypedView} within one attempt of a transaction. It sees the transaction's own writes.
+ */
 public final class TypedTransaction<K, V> {
   private final BlockingTransaction transaction;
   private final Layout<K, V> layout;

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys with one prefix, as objects. Its methods block and fail like those of {@link BlockingClient}. A stored key or
- * value that a codec cannot decode causes an {@link IllegalArgumentException}. Holds no resources. Thread-safe.
+ * The keys with one prefix, as objects. Its methods block and fail like those of
+ * {@link BlockingClient}. A stored key or value that a codec cannot decode causes an
+ * {@link IllegalArgumentException}. Holds no resources. Thread-safe.
  */
 public final class TypedView<K, V> {
   private static final Logger LOG = LoggerFactory.getLogger(TypedView.class);
@@ -147,8 +148,9 @@ public final class TypedView<K, V> {
   }
 
   /**
-   * Replaces a value if it is the expected one, and returns whether it did. It is if {@code equals} says so, or if the codec gives both
-   * the same bytes. The key keeps its lease or deadline. Needs feature level 8.
+   * Replaces a value if it is the expected one, and returns whether it did. It is if {@code equals}
+   * says so, or if the codec gives both the same bytes. The key keeps its lease or deadline. Needs
+   * feature level 8.
    */
   public boolean compareAndSet(K key, V expected, V value) {
     return operations
@@ -161,8 +163,8 @@ public final class TypedView<K, V> {
   }
 
   /**
-   * Replaces a value atomically by the result of a function, and returns that. The key keeps its lease or deadline. The result null
-   * deletes the key, as in {@link Map#compute}.
+   * Replaces a value atomically by the result of a function, and returns that. The key keeps its
+   * lease or deadline. The result null deletes the key, as in {@link Map#compute}.
    *
    * @param function receives the current value; runs again if the key has changed meanwhile
    */
@@ -173,7 +175,10 @@ public final class TypedView<K, V> {
         .orElse(null);
   }
 
-  /** Adds to the number at a key like {@link KvClient#add}, and returns the sum. For values of {@link Codecs#LONG}. */
+  /**
+   * Adds to the number at a key like {@link KvClient#add}, and returns the sum. For values of
+   * {@link Codecs#LONG}.
+   */
   public long add(K key, long delta) {
     return add(key, delta, NumberOptions.DEFAULT);
   }
@@ -186,7 +191,8 @@ public final class TypedView<K, V> {
   /**
    * Puts a sequential key like {@link KvClient#append}, and returns it.
    *
-   * @throws IllegalArgumentException if the codec of the keys cannot decode the prefix with digits after it; {@link Codecs#STRING} can
+   * @throws IllegalArgumentException if the codec of the keys cannot decode the prefix with digits
+   *     after it; {@link Codecs#STRING} can
    */
   public K append(K prefix, V value) {
     return operations.append(prefix, value).await(blocking);
@@ -205,7 +211,8 @@ public final class TypedView<K, V> {
   /**
    * Same as {@link #all}, from a key on and before another one.
    *
-   * @throws IllegalArgumentException if keys are decimal text, and the bounds are negative or differ in length
+   * @throws IllegalArgumentException if keys are decimal text, and the bounds are negative or
+   *     differ in length
    */
   public Stream<Entry<K, V>> range(K from, K to) {
     return stream(layout.range(from, to));
@@ -227,10 +234,11 @@ public final class TypedView<K, V> {
   }
 
   /**
-   * Passes the changes of all keys to a listener, in revision order, on the client's callback threads. If the watch
-   * fails or a listener throws, it ends and {@link Watch#done} has the cause.
+   * Passes the changes of all keys to a listener, in revision order, on the client's callback
+   * threads. If the watch fails or a listener throws, it ends and {@link Watch#done} has the cause.
    *
-   * @param undecodable receives each event that a codec cannot decode, with the cause; the watch continues
+   * @param undecodable receives each event that a codec cannot decode, with the cause; the watch
+   *     continues
    */
   public Watch watch(
       WatchOptions options,
@@ -243,10 +251,11 @@ public final class TypedView<K, V> {
   }
 
   /**
-   * Passes the changes of all keys to a listener. An event that a codec cannot decode is logged and ends the watch, and
-   * {@link Watch#done} has the cause.
+   * Passes the changes of all keys to a listener. An event that a codec cannot decode is logged and
+   * ends the watch, and {@link Watch#done} has the cause.
    *
-   * @deprecated this listener cannot be told of such an event; use {@link #watch(WatchOptions, Consumer, BiConsumer)}
+   * @deprecated this listener cannot be told of such an event; use {@link #watch(WatchOptions,
+   *     Consumer, BiConsumer)}
    */
   @Deprecated
   public Watch watch(WatchOptions options, Consumer<Change<K, V>> listener) {
@@ -260,7 +269,10 @@ public final class TypedView<K, V> {
     });
   }
 
-  /** Same as {@link #watch(WatchOptions, Consumer, BiConsumer)}, with a listener that also receives the end of the watch. */
+  /**
+   * Same as {@link #watch(WatchOptions, Consumer, BiConsumer)}, with a listener that also receives
+   * the end of the watch.
+   */
   public Watch watch(WatchOptions options, ChangeListener<K, V> listener) {
     return client.watch(layout.all(), options, new WatchListener() {
       @Override

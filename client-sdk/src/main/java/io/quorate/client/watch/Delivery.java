@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the updates of one watch to its listener, one at a time and within its demand. Owned by the watch. Updates
- * are added on the watch's loop and delivered on the callback threads.
+ * Delivers the updates of one watch to its listener, one at a time and within its demand. Owned by
+ * the watch. Updates are added on the watch's loop and delivered on the callback threads.
  */
 final class Delivery {
   private record Item(WatchUpdate update, long bytes) {}
@@ -85,8 +85,8 @@ final class Delivery {
   /**
    * Ends the delivery.
    *
-   * @param reason passed to the listener after the queued updates; null drops the queued updates and does not notify
-   *     the listener
+   * @param reason passed to the listener after the queued updates; null drops the queued updates
+   *     and does not notify the listener
    */
   synchronized void end(@Nullable Throwable reason) {
     if (!ended) {

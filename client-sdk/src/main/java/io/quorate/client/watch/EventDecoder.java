@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decodes the events of all watches of one client. Watches that receive the same long value share one copy of it, for as long as
- * one of them holds it. Confined to the client's loop.
+ * Decodes the events of all watches of one client. Watches that receive the same long value share
+ * one copy of it, for as long as one of them holds it. Confined to the client's loop.
  */
 final class EventDecoder {
   /** Memory of an event in addition to its encoded size. */

@@ -1,7 +1,8 @@
 package io.quorate.client.watch;
 
 /**
- * Position of an event in the history of the keyspace. It does not change when regions are split or merged. Immutable.
+ * Position of an event in the history of the keyspace. It does not change when regions are split or
+ * merged. Immutable.
  *
  * @param sub sub-revision: position among the events of the revision, over all regions
  */

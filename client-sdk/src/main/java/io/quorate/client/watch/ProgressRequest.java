@@ -3,8 +3,8 @@ package io.quorate.client.watch;
 import java.util.OptionalLong;
 
 /**
- * Decides when a watch reports requested progress. The reported revision is at least that of every event before it, and
- * below that of every event after it. Pure. Not thread-safe.
+ * Decides when a watch reports requested progress. The reported revision is at least that of every
+ * event before it, and below that of every event after it. Pure. Not thread-safe.
  */
 /*
  * In the immediate mode a busy region is always ahead of the others, so that such a revision may never exist. Later

@@ -5,6 +5,7 @@ import io.quorate.client.retry.Decision;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.Wire;
@@ -15,8 +16,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a watch in one region. It finds a replica and receives events. After an error or a timeout it starts
- * again, right after what it has received. Owned by its {@link WatchSession}. Confined to the client's loop.
+ * The part of a watch in one region. It finds a replica and receives events. After an error or a
+ * timeout it starts again, right after what it has received. Owned by its {@link WatchSession}.
+ * Confined to the client's loop.
  */
 final class RegionWatch implements WatchStream.ResponseHandler {
   /** State of this region watch. */
@@ -72,10 +74,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     List<RoutingTable.Piece> pieces = client.directory().table().split(part.range());
     for (RoutingTable.Piece piece : pieces) {
       if (piece.route() == null) {
-        var unused = client
-            .directory()
-            .load(piece.range().start())
-            .whenComplete((loaded, problem) -> client.onLoop(() -> {
+        Futures.onComplete(
+            client.directory().load(piece.range().start()),
+            (loaded, problem) -> client.onLoop(() -> {
               if (ownGeneration == generation) {
                 if (problem == null && isKnown(piece)) {
                   route();
@@ -177,7 +178,10 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     }
   }
 
-  /** Returns whether an event is one of the first revision that is not needed. A store may send them. */
+  /**
+   * Returns whether an event is one of the first revision that is not needed. A store may send
+   * them.
+   */
   boolean isBeforeStart(Position position) {
     return position.revision() == start.revision() && position.isBefore(start);
   }
@@ -208,7 +212,10 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     }
   }
 
-  /** Requests the resolved revision that the session waits for, together with its other regions on the store. */
+  /**
+   * Requests the resolved revision that the session waits for, together with its other regions on
+   * the store.
+   */
   void awaitResolvedRevision(long revision) {
     WatchStream on = stream;
     if (phase != Phase.LISTENING
@@ -300,7 +307,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
         client.directory().leaderFailed(from.region(), was);
       }
       if (retry.refresh()) {
-        var unused = client.directory().refresh(from.region());
+        Futures.ignore(client.directory().refresh(from.region()));
       }
     }
     client.later(retry.pauseMillis(), () -> {

@@ -4,8 +4,8 @@ import io.quorate.api.Api;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A running watch. It continues through splits, replica moves and restarts until it is closed or fails with a reason.
- * Thread-safe.
+ * A running watch. It continues through splits, replica moves and restarts until it is closed or
+ * fails with a reason. Thread-safe.
  */
 @Api
 public interface Watch extends AutoCloseable {
@@ -13,7 +13,8 @@ public interface Watch extends AutoCloseable {
   CompletableFuture<Long> started();
 
   /**
-   * Returns the revision up to which all events were delivered to the listener. To resume, start at the next revision.
+   * Returns the revision up to which all events were delivered to the listener. To resume, start at
+   * the next revision.
    */
   long revision();
 
@@ -21,17 +22,24 @@ public interface Watch extends AutoCloseable {
   void requestProgress();
 
   /**
-   * Requests an update without events after all events up to a revision. It saves a request to the placement driver if this client
-   * has received the revision from it; otherwise it is the same as {@link #requestProgress()}.
+   * Requests an update without events after all events up to a revision. It saves a request to the
+   * placement driver if this client has received the revision from it; otherwise it is the same as
+   * {@link #requestProgress()}.
    */
   default void requestProgress(long revision) {
     requestProgress();
   }
 
-  /** Returns a future that completes when the watch is closed, or fails with the reason if it ended otherwise. */
+  /**
+   * Returns a future that completes when the watch is closed, or fails with the reason if it ended
+   * otherwise.
+   */
   CompletableFuture<Void> done();
 
-  /** Ends the watch. A running call of the listener may finish after this method returns, but no new call starts. */
+  /**
+   * Ends the watch. A running call of the listener may finish after this method returns, but no new
+   * call starts.
+   */
   @Override
   void close();
 }

@@ -6,6 +6,7 @@ import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.retry.RetryPolicy;
 import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.transport.ChannelFactory;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
@@ -27,8 +28,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages all watches of one client. They share one stream per store, and one loop to which this class is confined
- * unless noted otherwise. Owned by {@link io.quorate.client.QuorateClient}.
+ * Manages all watches of one client. They share one stream per store, and one loop to which this
+ * class is confined unless noted otherwise. Owned by {@link io.quorate.client.QuorateClient}.
  *
  * @hidden
  */
@@ -126,7 +127,7 @@ public final class WatchClient implements AutoCloseable {
       ticking = true;
       later(TICK_MILLIS, this::tick);
     }
-    var unused = before.thenAccept(revision -> session.begin(revision + 1));
+    Futures.ignore(before.thenAccept(revision -> session.begin(revision + 1)));
   }
 
   /** Removes a watch that waits for its turn. Returns false if it does not wait. Thread-safe. */
@@ -140,8 +141,9 @@ public final class WatchClient implements AutoCloseable {
   }
 
   /**
-   * Requests PD's current revision, and retries until a response arrives. A burst of calls shares one request, which is sent after all
-   * of them. Thread-safe. The future completes on the loop, or never if the client is closed.
+   * Requests PD's current revision, and retries until a response arrives. A burst of calls shares
+   * one request, which is sent after all of them. Thread-safe. The future completes on the loop, or
+   * never if the client is closed.
    */
   CompletableFuture<Long> current() {
     CompletableFuture<Long> fresh = new CompletableFuture<>();
@@ -157,11 +159,9 @@ public final class WatchClient implements AutoCloseable {
   }
 
   private void requestRevision(CompletableFuture<Long> revision) {
-    var unused = context
-        .placement()
-        .oracle()
-        .current()
-        .whenComplete((state, failure) -> onLoop(() -> {
+    Futures.onComplete(
+        context.placement().oracle().current(),
+        (state, failure) -> onLoop(() -> {
           if (closed) {
             return;
           }
@@ -208,7 +208,10 @@ public final class WatchClient implements AutoCloseable {
     return context.retry();
   }
 
-  /** Runs a task on the loop. Returns false if the loop has ended, as after the client was closed. Thread-safe. */
+  /**
+   * Runs a task on the loop. Returns false if the loop has ended, as after the client was closed.
+   * Thread-safe.
+   */
   boolean onLoop(Runnable task) {
     try {
       loop.execute(task);
@@ -228,7 +231,7 @@ public final class WatchClient implements AutoCloseable {
       return;
     }
     try {
-      var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+      Futures.schedule(loop, task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // The client was closed, which ends its watches before its loops.
     }
@@ -265,7 +268,9 @@ public final class WatchClient implements AutoCloseable {
     endTurn(session);
   }
 
-  /** Returns the stream to a store. Opens a new one if the store has a new address or incarnation. */
+  /**
+   * Returns the stream to a store. Opens a new one if the store has a new address or incarnation.
+   */
   WatchStream stream(StoreDescriptor store) {
     WatchStream known = streams.get(store.id());
     if (known != null

@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param type kind of the change
  * @param kv key and value after the change; a deletion sets only key and mod revision
- * @param previous key and value before the change, if requested, if the key existed, and if that version is not
- *     compacted
+ * @param previous key and value before the change, if requested, if the key existed, and if that
+ *     version is not compacted
  */
 @Api
 public record WatchEvent(Type type, KeyValue kv, Optional<KeyValue> previous) {

@@ -6,15 +6,16 @@ import java.time.Duration;
 /**
  * Limits of the watches of one client.
  *
- * @param bufferBytes maximum size of the events that one watch buffers for its listener, and again of those that wait
- *     for other regions; beyond it, region watches are closed and resume later without loss
- * @param revisionBytes maximum size of the events of one revision, which are delivered together; a larger revision is
- *     divided, see {@link WatchUpdate#isFragment}
+ * @param bufferBytes maximum size of the events that one watch buffers for its listener, and again
+ *     of those that wait for other regions; beyond it, region watches are closed and resume later
+ *     without loss
+ * @param revisionBytes maximum size of the events of one revision, which are delivered together; a
+ *     larger revision is divided, see {@link WatchUpdate#isFragment}
  * @param updateEvents maximum number of events per update, unless a single revision has more
- * @param silence time without messages after which a progress request is sent to the store; after the same time without
- *     a response, the region watch starts again
- * @param totalBytes maximum size of the events that all watches buffer for their listeners; beyond it, {@code
- *     bufferBytes} is reduced for each
+ * @param silence time without messages after which a progress request is sent to the store; after
+ *     the same time without a response, the region watch starts again
+ * @param totalBytes maximum size of the events that all watches buffer for their listeners; beyond
+ *     it, {@code bufferBytes} is reduced for each
  */
 @Api
 public record WatchLimits(
@@ -55,7 +56,10 @@ public record WatchLimits(
     return kept / 2 > totalBytes ? 0 : Math.min(bufferBytes, fair);
   }
 
-  /** Returns the defaults: 8 MiB per watch, 64 MiB per revision, 1,000 events per update, 4 s of silence. */
+  /**
+   * Returns the defaults: 8 MiB per watch, 64 MiB per revision, 1,000 events per update, 4 s of
+   * silence.
+   */
   public static WatchLimits defaults() {
     return new WatchLimits(8L << 20, 64L << 20, 1000, Duration.ofSeconds(4));
   }

@@ -5,8 +5,8 @@ import io.quorate.client.ClientClosedException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the updates of a watch. Called on the client's callback threads, one call at a time. A slow listener is
- * safe, since later updates are buffered within {@link WatchLimits}.
+ * Receives the updates of a watch. Called on the client's callback threads, one call at a time. A
+ * slow listener is safe, since later updates are buffered within {@link WatchLimits}.
  */
 @Api
 @FunctionalInterface
@@ -14,11 +14,11 @@ public interface WatchListener {
   void onUpdate(WatchUpdate update);
 
   /**
-   * The watch ended with an error. No further call follows. {@link Watch#close} does not call this method. By default it
-   * logs a warning, unless the client was closed.
+   * The watch ended with an error. No further call follows. {@link Watch#close} does not call this
+   * method. By default it logs a warning, unless the client was closed.
    *
-   * @param cause {@link io.quorate.client.RefusedException} with code COMPACTED and the compacted revision if the next
-   *     events are no longer available; otherwise another permanent error
+   * @param cause {@link io.quorate.client.RefusedException} with code COMPACTED and the compacted
+   *     revision if the next events are no longer available; otherwise another permanent error
    */
   default void onEnd(Throwable cause) {
     if (!(cause instanceof ClientClosedException)) {

@@ -10,9 +10,9 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Merges the events of all regions of a range into one history. Each part delivers its events in order, and its
- * resolved revision. Events that all parts have passed are released in order, in complete revisions unless a revision
- * is too large. Pure. Not thread-safe.
+ * Merges the events of all regions of a range into one history. Each part delivers its events in
+ * order, and its resolved revision. Events that all parts have passed are released in order, in
+ * complete revisions unless a revision is too large. Pure. Not thread-safe.
  */
 /*
  * The successor of a part starts at the position that the part has reached, which can be inside a revision. So no event
@@ -89,7 +89,8 @@ final class WatchMerge {
    *
    * @param start first position of the watch
    * @param immediate whether the initial parts do not wait for each other
-   * @param revisionBytes size above which the events of a revision are released before it is complete
+   * @param revisionBytes size above which the events of a revision are released before it is
+   *     complete
    */
   WatchMerge(KeyRange range, Position start, boolean immediate, long revisionBytes) {
     this.immediate = immediate;
@@ -114,7 +115,9 @@ final class WatchMerge {
     return parts;
   }
 
-  /** Adds the next event of a part. It must follow all its earlier events and its resolved revision. */
+  /**
+   * Adds the next event of a part. It must follow all its earlier events and its resolved revision.
+   */
   void event(Part part, Entry entry) {
     Position position = entry.position();
     if (position.isBefore(part.next) || !part.range.contains(entry.event().key())) {
@@ -172,8 +175,8 @@ final class WatchMerge {
   }
 
   /**
-   * Removes and returns the events that can be delivered now, in order. In the immediate mode each strand has its own
-   * order.
+   * Removes and returns the events that can be delivered now, in order. In the immediate mode each
+   * strand has its own order.
    *
    * @param upTo events of later revisions stay
    */
@@ -220,7 +223,8 @@ final class WatchMerge {
   }
 
   /**
-   * Returns the highest revision among the events that wait for this part or others of its strand; 0 if there are none.
+   * Returns the highest revision among the events that wait for this part or others of its strand;
+   * 0 if there are none.
    */
   long waitsFor(Part part) {
     OrderedGroup group = part.group;

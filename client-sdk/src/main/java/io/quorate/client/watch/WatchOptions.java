@@ -11,16 +11,17 @@ import java.util.function.Consumer;
  * @param previous whether each event contains the previous version of the key
  * @param noPut whether to omit puts
  * @param noDelete whether to omit deletions
- * @param immediate whether to deliver events without waiting for other regions; events are then in revision order for
- *     each key, and within each region that the range covered when the watch started, also after a split, but not
- *     across regions
- * @param anyReplica whether any replica may serve the watch, to take load off the leaders; events arrive a little
- *     later, and with several regions only as fast as the followers receive resolved revisions
+ * @param immediate whether to deliver events without waiting for other regions; events are then in
+ *     revision order for each key, and within each region that the range covered when the watch
+ *     started, also after a split, but not across regions
+ * @param anyReplica whether any replica may serve the watch, to take load off the leaders; events
+ *     arrive a little later, and with several regions only as fast as the followers receive
+ *     resolved revisions
  * @param progressEvery time without events after which progress is reported; zero: only on request
- * @param belowCompacted whether to start below the compacted revision while the events still exist; for owners of GC
- *     barriers
- * @param fragments whether to divide revisions from 1 MiB of events on, instead of from {@link
- *     WatchLimits#revisionBytes} on
+ * @param belowCompacted whether to start below the compacted revision while the events still exist;
+ *     for owners of GC barriers
+ * @param fragments whether to divide revisions from 1 MiB of events on, instead of from
+ *     {@link WatchLimits#revisionBytes} on
  * @param startSub position in the first revision at which to start; 0: at its first event
  */
 @Api
@@ -89,15 +90,16 @@ public record WatchOptions(
   }
 
   /**
-   * Sets the first revision to watch. To resume without loss or duplicates, use the last received revision plus one.
+   * Sets the first revision to watch. To resume without loss or duplicates, use the last received
+   * revision plus one.
    */
   public WatchOptions from(long revision) {
     return from(revision, 0);
   }
 
   /**
-   * Sets the first position to watch. {@code from(update.revision() + 1, update.nextSub())} resumes after any update,
-   * also after a fragment.
+   * Sets the first position to watch. {@code from(update.revision() + 1, update.nextSub())} resumes
+   * after any update, also after a fragment.
    */
   public WatchOptions from(long revision, int sub) {
     return with(builder -> {
@@ -107,8 +109,8 @@ public record WatchOptions(
   }
 
   /**
-   * Delivers a revision with more than 1 MiB of events in several updates. For listeners that need no complete
-   * revisions and have little memory.
+   * Delivers a revision with more than 1 MiB of events in several updates. For listeners that need
+   * no complete revisions and have little memory.
    */
   public WatchOptions withFragments() {
     return with(builder -> builder.fragments = true);
@@ -139,8 +141,8 @@ public record WatchOptions(
   }
 
   /**
-   * Allows the watch to start below the compacted revision. The events exist as long as a GC barrier, which the caller
-   * holds, keeps them.
+   * Allows the watch to start below the compacted revision. The events exist as long as a GC
+   * barrier, which the caller holds, keeps them.
    */
   public WatchOptions withBelowCompacted() {
     return with(builder -> builder.belowCompacted = true);

@@ -10,7 +10,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes a watch as a reactive stream. Each subscriber has its own watch and demand. Thread-safe.
+ * Publishes a watch as a reactive stream. Each subscriber has its own watch and demand.
+ * Thread-safe.
  *
  * @hidden
  */
@@ -18,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
   private final BiFunction<WatchListener, Long, WatchClient.WatchSubscription> opener;
 
-  /**
-   * @param opener starts a watch with a listener and an initial demand
-   */
+  /** @param opener starts a watch with a listener and an initial demand */
   public WatchPublisher(BiFunction<WatchListener, Long, WatchClient.WatchSubscription> opener) {
     this.opener = opener;
   }
@@ -37,7 +36,10 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
   private static final class Link implements Flow.Subscription, WatchListener {
     private final Flow.Subscriber<? super WatchUpdate> subscriber;
 
-    /** Number of signals that run or wait. Only the first thread passes an error on, so that signals never overlap. */
+    /**
+     * Number of signals that run or wait. Only the first thread passes an error on, so that signals
+     * never overlap.
+     */
     private final AtomicInteger signals = new AtomicInteger();
 
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -106,7 +108,7 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
 
     @Override
     public void cancel() {
-      var unused = close();
+      close();
     }
 
     /** Returns false if the subscription was cancelled before. */

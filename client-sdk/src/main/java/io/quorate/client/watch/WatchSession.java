@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of a user. It has a region watch per region of its range, merges their events and delivers them. Owned by
- * {@link WatchClient}. Confined to its loop, except for the methods of {@link Watch}.
+ * One watch of a user. It has a region watch per region of its range, merges their events and
+ * delivers them. Owned by {@link WatchClient}. Confined to its loop, except for the methods of
+ * {@link Watch}.
  */
 final class WatchSession implements Watch {
   /** Size from which on revisions are divided with {@link WatchOptions#fragments}. */
@@ -186,7 +187,10 @@ final class WatchSession implements Watch {
     return fresh;
   }
 
-  /** Handles a response to a region watch. The session's next step runs after the whole message is processed. */
+  /**
+   * Handles a response to a region watch. The session's next step runs after the whole message is
+   * processed.
+   */
   void onResponse(RegionWatch regionWatch, WatchResponse response) {
     if (!responded) {
       responded = true;
@@ -209,7 +213,10 @@ final class WatchSession implements Watch {
     client.touch(this);
   }
 
-  /** Returns the group of the region watches on each store; 0 if they need none because they do not wait for each other. */
+  /**
+   * Returns the group of the region watches on each store; 0 if they need none because they do not
+   * wait for each other.
+   */
   long group() {
     return options.immediate() || range.isSingle() ? 0 : number;
   }
@@ -218,7 +225,9 @@ final class WatchSession implements Watch {
     end(RefusedException.of(refusal));
   }
 
-  /** Delivers released events, requests progress where it is needed, and adjusts the flow control. */
+  /**
+   * Delivers released events, requests progress where it is needed, and adjusts the flow control.
+   */
   void step() {
     WatchMerge created = merge;
     if (ended || created == null) {
@@ -260,17 +269,17 @@ final class WatchSession implements Watch {
     if (progressWanted && !awaitsOracle && !progress.isPending()) {
       progressWanted = false;
       awaitsOracle = true;
-      var unused = client.current().thenAccept(current -> {
+      Futures.ignore(client.current().thenAccept(current -> {
         awaitsOracle = false;
         progress.request(current);
         client.touch(this);
-      });
+      }));
     }
   }
 
   /**
-   * Suspends region watches while the buffers are full. The one that is furthest behind continues as long as the
-   * listener keeps up, since only its progress releases the buffered events.
+   * Suspends region watches while the buffers are full. The one that is furthest behind continues
+   * as long as the listener keeps up, since only its progress releases the buffered events.
    */
   private void applyBackpressure(WatchMerge created) {
     Position slowest = created.next();
@@ -320,7 +329,10 @@ final class WatchSession implements Watch {
     reportEnd(cause);
   }
 
-  /** Reports the end to the user. This is all that a watch needs which has never had its turn. Thread-safe. */
+  /**
+   * Reports the end to the user. This is all that a watch needs which has never had its turn.
+   * Thread-safe.
+   */
   void reportEnd(@Nullable Throwable cause) {
     delivery.end(cause);
     client.callbacks().execute(() -> {

@@ -11,8 +11,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a burst of new watches wait in the client, so that the stores create only a few at a time. A waiting watch costs the client's loop
- * nothing, so a flood of them does not delay those that have begun. Owned by {@link WatchClient}. Thread-safe.
+ * Lets a burst of new watches wait in the client, so that the stores create only a few at a time. A
+ * waiting watch costs the client's loop nothing, so a flood of them does not delay those that have
+ * begun. Owned by {@link WatchClient}. Thread-safe.
  *
  * @param <W> a watch
  */

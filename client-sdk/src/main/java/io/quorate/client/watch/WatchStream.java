@@ -19,8 +19,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream to a store, shared by all region watches of a client on it. Owned by {@link WatchClient}. Confined to its
- * loop. Messages are always read immediately. A region watch with full buffers is cancelled and started again later.
+ * One stream to a store, shared by all region watches of a client on it. Owned by
+ * {@link WatchClient}. Confined to its loop. Messages are always read immediately. A region watch
+ * with full buffers is cancelled and started again later.
  */
 final class WatchStream {
   /** Receives the responses to one region watch. */
@@ -33,7 +34,10 @@ final class WatchStream {
     void broken(String reason);
   }
 
-  /** The region watches of one session on this stream. The store reports one resolved revision for all of them. */
+  /**
+   * The region watches of one session on this stream. The store reports one resolved revision for
+   * all of them.
+   */
   private static final class Group {
     final Map<Long, ResponseHandler> members = new HashMap<>();
     /** The member that sent the pending request; 0 if none is pending. */

@@ -35,7 +35,9 @@ import io.quorate.proto.UpdateRequest;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Converts the values of the API to the messages of a region, and its responses to results. Pure. */
+/**
+ * Converts the values of the API to the messages of a region, and its responses to results. Pure.
+ */
 public final class Messages {
   private Messages() {}
 

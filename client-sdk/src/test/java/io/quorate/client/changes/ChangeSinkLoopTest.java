@@ -29,7 +29,9 @@ class ChangeSinkLoopTest {
   private static final ChangeSinkOptions OPTIONS =
       ChangeSinkOptions.DEFAULT.withBatches(7, 1 << 20).withLinger(Duration.ofMillis(1));
 
-  /** Keys 1 to 10 as of revision 10, and then one put per revision up to 60; ends the loop there. */
+  /**
+   * Keys 1 to 10 as of revision 10, and then one put per revision up to 60; ends the loop there.
+   */
   private static final class ScriptedFeed implements ChangeSource {
     private final ScriptedSink sink;
     private Checkpoint position;

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /**
- * Goal: a range over many regions returns the same result as a range over one region. Method: random keys in five
- * regions, and random ranges with random options. The client's result must equal that of the whole keyspace.
+ * Goal: a range over many regions returns the same result as a range over one region. Method:
+ * random keys in five regions, and random ranges with random options. The client's result must
+ * equal that of the whole keyspace.
  */
 class RangesProperties {
   private static final int PAGE_KEYS = 5;

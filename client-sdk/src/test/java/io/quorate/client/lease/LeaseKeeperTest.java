@@ -3,6 +3,7 @@ package io.quorate.client.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.LeaseKeepAliveResponse;
@@ -62,11 +63,14 @@ class LeaseKeeperTest {
     timers.shutdownNow();
   }
 
-  /** The region may have renewed the lease right after the request was sent. A lock would otherwise be trusted for too long. */
+  /**
+   * The region may have renewed the lease right after the request was sent. A lock would otherwise
+   * be trusted for too long.
+   */
   @Test
   void aLateResponseProvesTheLeaseOnlyFromWhenItsRequestWasSent() {
     long half = TTL.toNanos() / 2;
-    var unused = keeper.keep(ID, TTL.toSeconds(), System.nanoTime() - half);
+    Futures.ignore(keeper.keep(ID, TTL.toSeconds(), System.nanoTime() - half));
     long sent = sentAt.join();
     await().until(() -> System.nanoTime() - sent > Duration.ofMillis(100).toNanos());
 

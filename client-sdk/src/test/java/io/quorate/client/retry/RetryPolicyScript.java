@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: all retry rules are readable as one table. Method: each line of the script contains an attempt and its failure.
- * The decision of the policy with jitter 0 follows the arrow.
+ * Goal: all retry rules are readable as one table. Method: each line of the script contains an
+ * attempt and its failure. The decision of the policy with jitter 0 follows the arrow.
  */
 class RetryPolicyScript {
   private static final Path SCRIPT = Path.of("src/test/resources/scripts/retry-policy.txt");

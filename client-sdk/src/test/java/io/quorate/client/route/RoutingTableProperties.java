@@ -18,9 +18,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goal: the table returns the same results as an unsorted list with a linear search. Method: both receive random
- * descriptors with random epochs over a small alphabet. After each descriptor, every key and random ranges are looked
- * up in both.
+ * Goal: the table returns the same results as an unsorted list with a linear search. Method: both
+ * receive random descriptors with random epochs over a small alphabet. After each descriptor, every
+ * key and random ranges are looked up in both.
  */
 class RoutingTableProperties {
   private static final int LETTERS = 8;

@@ -41,7 +41,10 @@ public final class SimCluster implements AutoCloseable {
   private final Map<Long, Region> regions = new TreeMap<>();
   private long lastRegion;
 
-  /** Starts the servers. The regions are split at these keys, and their leaders are distributed over the stores. */
+  /**
+   * Starts the servers. The regions are split at these keys, and their leaders are distributed over
+   * the stores.
+   */
   public SimCluster(int storeCount, String... splitKeys) {
     placement = new SimPlacement(this);
     for (long id = 1; id <= storeCount; id++) {
@@ -86,7 +89,10 @@ public final class SimCluster implements AutoCloseable {
     }
   }
 
-  /** Returns when the server has closed its connections. It may still serve a call after {@link Server#shutdownNow}. */
+  /**
+   * Returns when the server has closed its connections. It may still serve a call after
+   * {@link Server#shutdownNow}.
+   */
   static void stop(Server server) {
     try {
       if (!server.shutdownNow().awaitTermination(30, TimeUnit.SECONDS)) {
@@ -190,7 +196,9 @@ public final class SimCluster implements AutoCloseable {
         old.descriptor().id().value(), new Region(old.descriptor(), Optional.empty(), old.term()));
   }
 
-  /** Splits a region without informing clients. The leaders of both halves stay on the same store. */
+  /**
+   * Splits a region without informing clients. The leaders of both halves stay on the same store.
+   */
   public synchronized void split(String at) {
     Region parent = regionOf(Bytes.utf8(at));
     RegionDescriptor before = parent.descriptor();

@@ -35,8 +35,8 @@ public final class SimKeyspace {
   private long revision = 1;
 
   /**
-   * Returns the response to the write with this sequence number of its idempotency key, or null if it was never
-   * received. The key does not include the client, because the tests use only one.
+   * Returns the response to the write with this sequence number of its idempotency key, or null if
+   * it was never received. The key does not include the client, because the tests use only one.
    */
   public synchronized @Nullable Response named(long sequence) {
     return named.get(sequence);

@@ -31,7 +31,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Fake PD, which is the leader by default and answers from the actual state of the cluster. Thread-safe. */
+/**
+ * Fake PD, which is the leader by default and answers from the actual state of the cluster.
+ * Thread-safe.
+ */
 public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImplBase
     implements AutoCloseable {
   private final SimCluster cluster;
@@ -95,7 +98,10 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
     silentOracle = silent;
   }
 
-  /** Accepts heartbeats without a response, like a hanging process whose kernel still acknowledges packets. */
+  /**
+   * Accepts heartbeats without a response, like a hanging process whose kernel still acknowledges
+   * packets.
+   */
   public void silenceHeartbeats(boolean silent) {
     silentHeartbeats = silent;
   }
@@ -108,7 +114,10 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
         .build();
   }
 
-  /** Reports no cluster id in this many responses to Members, like a new leader that has not created its cluster yet. */
+  /**
+   * Reports no cluster id in this many responses to Members, like a new leader that has not created
+   * its cluster yet.
+   */
   public void foundAfter(int responses) {
     responsesBeforeFounding.set(responses);
   }

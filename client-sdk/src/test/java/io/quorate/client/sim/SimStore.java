@@ -28,7 +28,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fake store. It checks region, epoch, range and leader like a real one, and then executes the request on the keyspace.
+ * Fake store. It checks region, epoch, range and leader like a real one, and then executes the
+ * request on the keyspace.
  */
 public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implements AutoCloseable {
   /** Selects the fault for a request. Null means no fault. */

@@ -32,7 +32,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Naive implementation of the locks and transaction records of all regions. Guarded by the keyspace. */
+/**
+ * Naive implementation of the locks and transaction records of all regions. Guarded by the
+ * keyspace.
+ */
 final class SimTransactions {
   private record Lock(PrewriteRequest of, Optional<TxnMutation> write, KeyRange range) {}
 
@@ -89,8 +92,8 @@ final class SimTransactions {
   }
 
   /**
-   * Returns the number of records of committed transactions. Rollback records are never deleted here, so they do not
-   * count.
+   * Returns the number of records of committed transactions. Rollback records are never deleted
+   * here, so they do not count.
    */
   int records() {
     synchronized (keyspace) {

@@ -175,8 +175,8 @@ class SendPolicyTest {
   }
 
   /**
-   * Returns the mean size of messages for 64 callers that send their next get to any of three stores. Each store
-   * responds to its oldest message in turn.
+   * Returns the mean size of messages for 64 callers that send their next get to any of three
+   * stores. Each store responds to its oldest message in turn.
    */
   private static double getsPerMessage(boolean busy) {
     Random random = new Random(5);

@@ -8,6 +8,7 @@ import io.quorate.client.sim.SimStore;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.proto.Envelope;
@@ -139,14 +140,17 @@ class StoreConnectionTest {
     }
   }
 
-  /** Returns a connection to a busy store that has {@link SendPolicy#MANY} gets in flight and responds to later ones. */
+  /**
+   * Returns a connection to a busy store that has {@link SendPolicy#MANY} gets in flight and
+   * responds to later ones.
+   */
   private StoreConnection connectWithPendingGets(Duration delay) {
     StoreConnection connection = connect(StoreLimits.defaults().withDelays(delay, delay));
     store.reportBusy();
     store.fault(
         request -> request.getRequestId() <= SendPolicy.MANY ? SimStore.Outcome.SWALLOW : null);
     for (int i = 0; i < SendPolicy.MANY; i++) {
-      var unused = submit(connection, 0);
+      Futures.ignore(submit(connection, 0));
     }
     assertThat(submit(connection, 0)).succeedsWithin(TIMEOUT).isEqualTo("answered");
     return connection;

@@ -70,7 +70,9 @@ class RenewedFilesTest {
     assertThat(taken).isEqualTo("mended");
   }
 
-  /** The file was read during a write. It may then have the same time and size as the complete file. */
+  /**
+   * The file was read during a write. It may then have the same time and size as the complete file.
+   */
   @Test
   void unusableFileIsReloadedEvenIfItSeemsUnchanged() throws Exception {
     RenewedFiles files = renewed();

@@ -28,10 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goal: a transaction is decided at most once, with the same result for all of its parts. It is never committed after
- * it was reported as aborted. Method: one coordinator works with keys that follow the rules of a region in a naive way.
- * Requests and responses are lost, repeated, delayed and reordered. Readers push the commit revision, other clients
- * roll back undecided transactions, and parts are split. The test checks the state of the keys, not the messages.
+ * Goal: a transaction is decided at most once, with the same result for all of its parts. It is
+ * never committed after it was reported as aborted. Method: one coordinator works with keys that
+ * follow the rules of a region in a naive way. Requests and responses are lost, repeated, delayed
+ * and reordered. Readers push the commit revision, other clients roll back undecided transactions,
+ * and parts are split. The test checks the state of the keys, not the messages.
  */
 class CoordinatorProperties {
   private static final int STEPS = 400;
@@ -166,8 +167,8 @@ class CoordinatorProperties {
     }
 
     /**
-     * Sends the request. The request, its duplicate, its response and the notification of a missing response are each
-     * delivered at a random time or never.
+     * Sends the request. The request, its duplicate, its response and the notification of a missing
+     * response are each delivered at a random time or never.
      */
     private void send(Part part, Supplier<CommitEvent> request) {
       int luck = random.nextInt(10);

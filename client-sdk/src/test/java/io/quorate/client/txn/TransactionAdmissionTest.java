@@ -39,10 +39,10 @@ class TransactionAdmissionTest {
   void aFullQueueRefusesAndDrainsInOrder() {
     List<Integer> started = new ArrayList<>();
     IntStream.range(0, TransactionAdmission.MAX_WAITING).forEach(number -> {
-      var unused = admission.enter(SECOND).thenAccept(ticket -> {
+      Futures.ignore(admission.enter(SECOND).thenAccept(ticket -> {
         started.add(number);
         ticket.release();
-      });
+      }));
     });
     assertThat(admission.enter(SECOND)).isCompletedExceptionally();
     assertThat(started).isEmpty();

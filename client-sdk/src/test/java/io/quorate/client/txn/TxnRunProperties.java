@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Goal: a transaction that reads, evaluates and writes in separate steps has the same result as an atomic one. Method:
- * random transactions over few keys, also nested ones. The model is the naive keyspace, which executes them atomically.
+ * Goal: a transaction that reads, evaluates and writes in separate steps has the same result as an
+ * atomic one. Method: random transactions over few keys, also nested ones. The model is the naive
+ * keyspace, which executes them atomically.
  */
 class TxnRunProperties {
   private static final int KEYS = 8;

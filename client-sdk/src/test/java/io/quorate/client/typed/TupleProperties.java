@@ -12,7 +12,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks the encoding of tuples against FoundationDB's specification and against the order of their elements. */
+/**
+ * Checks the encoding of tuples against FoundationDB's specification and against the order of their
+ * elements.
+ */
 final class TupleProperties {
   private static final List<Class<?>> TYPE_ORDER = List.of(
       Bytes.class, String.class, Tuple.class, Long.class, Double.class, Boolean.class, UUID.class);

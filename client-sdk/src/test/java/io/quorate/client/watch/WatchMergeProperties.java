@@ -18,10 +18,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the updates equal the history in revision order, without duplicates or gaps. Only large revisions are divided.
- * Progress is at least every event before it and below every event after it. Method: a random history over a few keys.
- * The parts deliver their events at different speeds, and are split, also inside a revision. The model is the sorted
- * history.
+ * Goal: the updates equal the history in revision order, without duplicates or gaps. Only large
+ * revisions are divided. Progress is at least every event before it and below every event after it.
+ * Method: a random history over a few keys. The parts deliver their events at different speeds, and
+ * are split, also inside a revision. The model is the sorted history.
  */
 class WatchMergeProperties {
   private static final int KEYS = 20;
@@ -40,7 +40,10 @@ class WatchMergeProperties {
     new Run(seed, /* immediate= */ true).play();
   }
 
-  /** Parts that were created by the split of an active part are released together, like events of one region. */
+  /**
+   * Parts that were created by the split of an active part are released together, like events of
+   * one region.
+   */
   @Test
   void partsOfASplitKeepOneOrderInTheImmediateMode() {
     WatchMerge merge = new WatchMerge(KeyRange.ALL, Position.after(0), true, REVISION_BYTES);

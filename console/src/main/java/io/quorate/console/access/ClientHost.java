@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps one client of the cluster for each user who is at work, so that every request has that user's rights and none waits for a
- * new connection. Thread-safe.
+ * Keeps one client of the cluster for each user who is at work, so that every request has that
+ * user's rights and none waits for a new connection. Thread-safe.
  */
 public final class ClientHost implements AutoCloseable {
   /** Users at once, with the one who has not logged in. */
@@ -111,7 +111,10 @@ public final class ClientHost implements AutoCloseable {
         .orElse(config));
   }
 
-  /** Takes out the clients that were not used for long, and one more if there is no place for a new one. */
+  /**
+   * Takes out the clients that were not used for long, and one more if there is no place for a new
+   * one.
+   */
   @GuardedBy("this")
   private List<QuorateClient> takeIdle(long now, Optional<Login> wanted) {
     List<Map.Entry<Optional<Login>, Entry>> unused = clients.entrySet().stream()

@@ -22,8 +22,9 @@ import javax.crypto.spec.GCMParameterSpec;
 /**
  * Makes and reads the tokens that browsers send with each request. Thread-safe.
  *
- * <p>A token is the user's login, encrypted with a key that only this process knows and never writes down. So the console needs no
- * list of sessions, a token is worthless elsewhere, and all tokens end with the process.
+ * <p>A token is the user's login, encrypted with a key that only this process knows and never
+ * writes down. So the console needs no list of sessions, a token is worthless elsewhere, and all
+ * tokens end with the process.
  */
 public final class SessionTokens {
   private static final String CIPHER = "AES/GCM/NoPadding";
@@ -74,7 +75,10 @@ public final class SessionTokens {
     }
   }
 
-  /** Returns the login of a token; empty if the token was not made here, was changed, or has expired. */
+  /**
+   * Returns the login of a token; empty if the token was not made here, was changed, or has
+   * expired.
+   */
   public Optional<Login> read(String token) {
     try {
       byte[] bytes = Base64.getUrlDecoder().decode(token);

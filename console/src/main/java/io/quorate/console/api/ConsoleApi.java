@@ -16,7 +16,8 @@ import java.util.Optional;
 /**
  * Finds the endpoint of a request and runs it with the rights of the request's user. Thread-safe.
  *
- * <p>{@code docs/console.md} describes the endpoints. Fields and endpoints may be added under this version, never changed or removed.
+ * <p>{@code docs/console.md} describes the endpoints. Fields and endpoints may be added under this
+ * version, never changed or removed.
  */
 public final class ConsoleApi implements ApiHandler {
   private static final String BEARER = "Bearer ";
@@ -54,7 +55,8 @@ public final class ConsoleApi implements ApiHandler {
   /**
    * Makes the API.
    *
-   * @param demanding whether all requests need a login, also while the cluster has no authentication
+   * @param demanding whether all requests need a login, also while the cluster has no
+   *     authentication
    */
   public ConsoleApi(ClientHost clients, SessionTokens tokens, boolean demanding) {
     this.clients = clients;
@@ -106,7 +108,10 @@ public final class ConsoleApi implements ApiHandler {
     return new Route(method, parts(path), /* open= */ false, endpoint);
   }
 
-  /** A route that takes the parameter {@code namespace}. Its client is not kept, since the name may pass to another namespace. */
+  /**
+   * A route that takes the parameter {@code namespace}. Its client is not kept, since the name may
+   * pass to another namespace.
+   */
   private static Route inNamespace(String method, String path, Endpoint endpoint) {
     return route(method, path, (request, client) -> {
       Optional<String> name = request.text("namespace");

@@ -19,8 +19,9 @@ import java.util.Optional;
 /**
  * Finds the versions of a key, the newest first. Thread-safe.
  *
- * <p>The versions since the key was last created are read one by one backwards, so a key with millions of versions costs no more than
- * the page. What was before that, deletions too, comes from a watch that starts at the compacted revision.
+ * <p>The versions since the key was last created are read one by one backwards, so a key with
+ * millions of versions costs no more than the page. What was before that, deletions too, comes from
+ * a watch that starts at the compacted revision.
  */
 final class KeyHistoryService {
   private static final int VERSIONS = 50;

@@ -1,6 +1,8 @@
 package io.quorate.console.api;
 
-/** Lease ids as text: in hexadecimal, as {@code quorate lease} and etcdctl write them. Stateless. */
+/**
+ * Lease ids as text: in hexadecimal, as {@code quorate lease} and etcdctl write them. Stateless.
+ */
 final class LeaseIds {
   private LeaseIds() {}
 

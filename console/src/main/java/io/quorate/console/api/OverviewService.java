@@ -71,7 +71,10 @@ final class OverviewService {
     return json;
   }
 
-  /** One store with its recent requests and what PD plans for it. What the user may not see is left out. */
+  /**
+   * One store with its recent requests and what PD plans for it. What the user may not see is left
+   * out.
+   */
   Object store(ApiRequest request, QuorateClient client) {
     long id = request.number("store");
     PlacementClient placement = client.placement();

@@ -59,7 +59,10 @@ final class SessionService {
     return json;
   }
 
-  /** Returns the name of a user within its namespace. A user of {@code default} may have a slash in its name, too. */
+  /**
+   * Returns the name of a user within its namespace. A user of {@code default} may have a slash in
+   * its name, too.
+   */
   private static String plainName(String login, QuorateClient client) {
     boolean ofTenant = login.contains("/")
         && client.namespaces().list().join().stream()
@@ -109,8 +112,7 @@ final class SessionService {
     Login login =
         new Login(request.text("name").orElse(""), request.text("password").orElse(""));
     try {
-      var unused =
-          client.placement().auth().logIn(login.name(), login.password()).join();
+      client.placement().auth().logIn(login.name(), login.password()).join();
     } catch (RuntimeException e) {
       if (AuthError.NOT_ENABLED.text().equals(Futures.cause(e).getMessage())) {
         throw new IllegalArgumentException(

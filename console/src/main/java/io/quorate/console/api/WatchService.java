@@ -19,7 +19,8 @@ import java.util.concurrent.Semaphore;
 /**
  * Waits for changes. Thread-safe.
  *
- * <p>Each request names the revision to continue from, so nothing is kept between two requests and no change is missed or repeated.
+ * <p>Each request names the revision to continue from, so nothing is kept between two requests and
+ * no change is missed or repeated.
  */
 final class WatchService {
   /** Half of the server's threads, so that other requests are served. */

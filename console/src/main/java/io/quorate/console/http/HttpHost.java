@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the page and the JSON API over HTTP/1.1. Thread-safe; requests block threads of its own, of which there is a fixed
- * number.
+ * Serves the page and the JSON API over HTTP/1.1. Thread-safe; requests block threads of its own,
+ * of which there is a fixed number.
  */
 public final class HttpHost implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpHost.class);

@@ -6,8 +6,9 @@ import java.util.Optional;
 /**
  * Rejects requests that a page of another site could have caused. Stateless.
  *
- * <p>A page that the user opens elsewhere can send requests to a loopback port, and by DNS rebinding even read the responses. So
- * the console checks where a browser says that a request comes from, and by which host name the console was addressed.
+ * <p>A page that the user opens elsewhere can send requests to a loopback port, and by DNS
+ * rebinding even read the responses. So the console checks where a browser says that a request
+ * comes from, and by which host name the console was addressed.
  *
  * @param secure whether the console serves TLS
  * @param loopback whether it listens on loopback only

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Groups the keys below a prefix into one level of a tree, as a file manager shows a folder. Says which keys to read next, and skips
- * the content of folders. Not thread-safe.
+ * Groups the keys below a prefix into one level of a tree, as a file manager shows a folder. Says
+ * which keys to read next, and skips the content of folders. Not thread-safe.
  *
- * <p>A folder is everything up to and including the next delimiter. A delimiter directly behind the prefix belongs to the name, so
- * that {@code /registry/pods/a} lies in {@code /registry/} and not in a folder without a name.
+ * <p>A folder is everything up to and including the next delimiter. A delimiter directly behind the
+ * prefix belongs to the name, so that {@code /registry/pods/a} lies in {@code /registry/} and not
+ * in a folder without a name.
  */
 public final class KeyTree {
   /**
@@ -39,7 +40,8 @@ public final class KeyTree {
   /**
    * Starts a page.
    *
-   * @param from where the page starts, as {@link #rest} of the page before it returned; empty: at the first key
+   * @param from where the page starts, as {@link #rest} of the page before it returned; empty: at
+   *     the first key
    * @param limit entries of a page
    */
   public KeyTree(Bytes prefix, Bytes from, char delimiter, int limit) {

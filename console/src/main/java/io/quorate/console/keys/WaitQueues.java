@@ -13,8 +13,9 @@ import java.util.TreeMap;
 /**
  * Finds locks and elections among the keys of leases. Stateless.
  *
- * <p>Both are queues: each candidate puts a key {@code NAME/LEASE} under its lease, and the one created first holds the lock or leads.
- * The lease id is in hexadecimal. Quorate's clients add {@code -RANDOM}, etcd's do not.
+ * <p>Both are queues: each candidate puts a key {@code NAME/LEASE} under its lease, and the one
+ * created first holds the lock or leads. The lease id is in hexadecimal. Quorate's clients add
+ * {@code -RANDOM}, etcd's do not.
  */
 public final class WaitQueues {
   private static final String SEPARATOR = "/";

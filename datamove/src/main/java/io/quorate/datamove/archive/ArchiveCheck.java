@@ -17,7 +17,8 @@ public final class ArchiveCheck {
    * @param restorable ranges of revisions, both ends included
    * @param bases number of complete base backups
    * @param changes number of archived changes
-   * @param complete whether the last archived change can be restored; otherwise a file or base backup is missing
+   * @param complete whether the last archived change can be restored; otherwise a file or base
+   *     backup is missing
    */
   public record Result(List<Range> restorable, int bases, long changes, boolean complete) {}
 

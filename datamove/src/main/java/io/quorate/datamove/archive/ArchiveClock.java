@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Decides whether the time at which a revision is archived is also the time at which the cluster had it. That is not
- * so while the archive catches up. Thread-safe. The clock is a parameter.
+ * Decides whether the time at which a revision is archived is also the time at which the cluster
+ * had it. That is not so while the archive catches up. Thread-safe. The clock is a parameter.
  */
 final class ArchiveClock {
   /** Lag up to which the archive counts as current. */

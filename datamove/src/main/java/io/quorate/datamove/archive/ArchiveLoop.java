@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Archives all changes of a cluster, with base backups from time to time, until its thread is interrupted. A later run
- * continues where this one stopped.
+ * Archives all changes of a cluster, with base backups from time to time, until its thread is
+ * interrupted. A later run continues where this one stopped.
  */
 public final class ArchiveLoop {
   private static final String ID_FILE = "archive.id";
@@ -43,7 +43,8 @@ public final class ArchiveLoop {
    * @param name distinguishes the archives of one cluster
    * @param baseEvery time between two base backups
    * @param keep age up to which every revision can be restored; older files are deleted
-   * @param keepHistory how long the cluster keeps changes for an archive that is not running or cannot write
+   * @param keepHistory how long the cluster keeps changes for an archive that is not running or
+   *     cannot write
    * @param parallel ranges read at once for a base backup
    * @param bytesPerSecond maximum rate of a base backup; 0: no limit
    */
@@ -69,14 +70,14 @@ public final class ArchiveLoop {
   }
 
   /**
-   * Runs until the thread is interrupted. Waits while the storage or the cluster is unavailable, unless it has been so from
-   * the start.
+   * Runs until the thread is interrupted. Waits while the storage or the cluster is unavailable,
+   * unless it has been so from the start.
    *
    * @throws StorageException if the storage cannot be used
    */
   public void run() {
     // A wrong address is reported at once.
-    var unused = client.base().placement().oracle().current().join();
+    client.base().placement().oracle().current().join();
     ArchiveStore store = new ArchiveStore(settings.storage());
     try (WriterLock lock = settings.storage().lock("archive.lock")) {
       requireSamePrefix();

@@ -5,9 +5,9 @@ import io.quorate.client.watch.WatchEvent;
 import io.quorate.model.Bytes;
 
 /**
- * Records of an archive's change files, in the form of keys so that they are stored in the blocks of backups. A put is
- * its version of the key. A deletion has version 0. Checkpoints and the records of leases have an empty key, which no
- * user key has. Pure.
+ * Records of an archive's change files, in the form of keys so that they are stored in the blocks
+ * of backups. A put is its version of the key. A deletion has version 0. Checkpoints and the
+ * records of leases have an empty key, which no user key has. Pure.
  */
 final class ArchiveRecord {
   /** Time of a checkpoint that was written while the archive was behind the cluster. */

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a feed of all keys in an archive, and starts its base backups and merges. After a failure it continues at the
- * last complete revision. Not thread-safe. Blocks on I/O.
+ * Stores a feed of all keys in an archive, and starts its base backups and merges. After a failure
+ * it continues at the last complete revision. Not thread-safe. Blocks on I/O.
  */
 final class ArchiveSink implements BufferedChangeSink {
   private static final long UPKEEP_NANOS = Duration.ofSeconds(10).toNanos();
@@ -68,7 +68,10 @@ final class ArchiveSink implements BufferedChangeSink {
     this.progress = progress;
   }
 
-  /** Lets the next start continue at the newest revision, since the cluster has removed the changes before it. */
+  /**
+   * Lets the next start continue at the newest revision, since the cluster has removed the changes
+   * before it.
+   */
   void skipToNewest() {
     skip = true;
   }
@@ -96,7 +99,10 @@ final class ArchiveSink implements BufferedChangeSink {
     });
   }
 
-  /** A restored cluster continues above the revisions of the archive. Another one must not be mixed with it. */
+  /**
+   * A restored cluster continues above the revisions of the archive. Another one must not be mixed
+   * with it.
+   */
   private long start(Optional<Long> last, long newest) {
     String cluster = Long.toHexString(client.base().placement().keyspaceId().join());
     List<ArchiveStore.Base> all = store.bases();
@@ -128,7 +134,7 @@ final class ArchiveSink implements BufferedChangeSink {
   @Override
   public void store(ChangeBatch batch) throws IOException, InterruptedException {
     Open to = Objects.requireNonNull(open);
-    var unused = retriable(() -> {
+    retriable(() -> {
       to.batches().append(batch, to.leases().of(batch.changes()));
       return true;
     });
@@ -141,7 +147,7 @@ final class ArchiveSink implements BufferedChangeSink {
       long durable = to.file().sync();
       if (sample.isDone()) {
         OracleState seen = sample.exceptionally(unavailable -> OracleState.NONE).join();
-        var unused = requestSample();
+        Futures.ignore(requestSample());
         archiveAuth(seen);
       }
       if (System.nanoTime() - upkeepNanos >= UPKEEP_NANOS) {

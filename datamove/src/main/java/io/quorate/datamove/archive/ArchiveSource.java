@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * An archive as of one revision, in the form of a backup: the keys of the newest base before it, with all changes up to
- * the revision applied. Blocks on I/O.
+ * An archive as of one revision, in the form of a backup: the keys of the newest base before it,
+ * with all changes up to the revision applied. Blocks on I/O.
  */
 public final class ArchiveSource implements BackupSource {
   private static final String CHANGED_KEYS = "changed keys";
@@ -64,7 +64,8 @@ public final class ArchiveSource implements BackupSource {
    * Opens an archive as of a revision.
    *
    * @param revision 0: the last one
-   * @throws BackupException if the archive does not contain the revision; the message names those that it contains
+   * @throws BackupException if the archive does not contain the revision; the message names those
+   *     that it contains
    */
   public static ArchiveSource at(FileStorage storage, long revision) {
     ArchiveStore store = new ArchiveStore(storage);
@@ -96,9 +97,11 @@ public final class ArchiveSource implements BackupSource {
   }
 
   /**
-   * Returns the last archived revision at a time, by the wall clock of the process that wrote the archive.
+   * Returns the last archived revision at a time, by the wall clock of the process that wrote the
+   * archive.
    *
-   * @throws BackupException if the archive starts later, ends earlier, or was not running at that time
+   * @throws BackupException if the archive starts later, ends earlier, or was not running at that
+   *     time
    */
   public static long revisionAt(FileStorage storage, Instant time) {
     ArchiveStore store = new ArchiveStore(storage);
@@ -166,7 +169,10 @@ public final class ArchiveSource implements BackupSource {
     changes.add(due);
   }
 
-  /** Reads everything once: a restore compares the number of keys, and grants the leases that keys name. */
+  /**
+   * Reads everything once: a restore compares the number of keys, and grants the leases that keys
+   * name.
+   */
   private Manifest manifest(Manifest of, long revision) {
     List<Manifest.BackupFile> files = new ArrayList<>();
     for (Manifest.BackupFile file : of.files()) {

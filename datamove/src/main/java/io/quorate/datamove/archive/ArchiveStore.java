@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files of an archive. Base backups are in {@code base-N}. Changes are in files named by {@link ChangeFile}.
- * Thread-safe. Blocks on I/O.
+ * The files of an archive. Base backups are in {@code base-N}. Changes are in files named by
+ * {@link ChangeFile}. Thread-safe. Blocks on I/O.
  */
 final class ArchiveStore {
   private static final Pattern BASE = Pattern.compile("base-(\\d+)");

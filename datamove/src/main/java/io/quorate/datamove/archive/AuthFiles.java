@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The users and roles of an archive after each of their changes, in files {@code auth-REVISION.qbk}. They have no
- * revisions of their own, so a file has the name of the last archived revision. Thread-safe. Blocks on I/O.
+ * The users and roles of an archive after each of their changes, in files
+ * {@code auth-REVISION.qbk}. They have no revisions of their own, so a file has the name of the
+ * last archived revision. Thread-safe. Blocks on I/O.
  */
 record AuthFiles(FileStorage storage) {
   private static final Pattern NAME = Pattern.compile("auth-(\\d+)\\.qbk");

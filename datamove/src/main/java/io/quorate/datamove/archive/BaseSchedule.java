@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the base backups of an archive when they are due, and then deletes files that are too old. It is called by the
- * archive's thread, and works on a thread of its own.
+ * Takes the base backups of an archive when they are due, and then deletes files that are too old.
+ * It is called by the archive's thread, and works on a thread of its own.
  */
 final class BaseSchedule implements AutoCloseable {
   private static final Duration FIRST_RETRY = Duration.ofMinutes(1);

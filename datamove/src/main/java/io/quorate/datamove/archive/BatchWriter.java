@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-/** Converts the batches of a feed into the records of a {@link ChangeWriter}. Not thread-safe. Blocks on I/O. */
+/**
+ * Converts the batches of a feed into the records of a {@link ChangeWriter}. Not thread-safe.
+ * Blocks on I/O.
+ */
 final class BatchWriter {
   private final ChangeWriter file;
   private final LongUnaryOperator millis;
@@ -52,7 +55,7 @@ final class BatchWriter {
       records = checkpoint(records, incomplete);
     }
     if (incomplete <= complete) {
-      var unused = checkpoint(records, complete);
+      checkpoint(records, complete);
     } else if (!records.isEmpty()) {
       file.append(records);
     }

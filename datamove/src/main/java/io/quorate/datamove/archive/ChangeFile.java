@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of changes in an archive. It is named by the revisions that it covers. While it grows, only its start is known.
- * Pure.
+ * A file of changes in an archive. It is named by the revisions that it covers. While it grows,
+ * only its start is known. Pure.
  *
  * @param name name in the archive
  * @param span revisions to read from the file, which can have more
@@ -61,8 +61,8 @@ record ChangeFile(String name, Span span, long bytes) {
   }
 
   /**
-   * Selects what to read, in the order of the revisions, so that each revision is read once. Files overlap when small
-   * ones were merged but not yet deleted.
+   * Selects what to read, in the order of the revisions, so that each revision is read once. Files
+   * overlap when small ones were merged but not yet deleted.
    */
   static List<ChangeFile> withoutOverlap(List<ChangeFile> files) {
     List<ChangeFile> selected = new ArrayList<>();

@@ -6,8 +6,9 @@ import io.quorate.datamove.storage.FileStorage;
 import java.util.List;
 
 /**
- * Merges small files of changes into larger ones. The small files are deleted after the larger one is complete. Readers
- * ignore files that another one covers, so a merge can be interrupted at any time. Blocks on I/O.
+ * Merges small files of changes into larger ones. The small files are deleted after the larger one
+ * is complete. Readers ignore files that another one covers, so a merge can be interrupted at any
+ * time. Blocks on I/O.
  */
 final class ChangeMerger {
   private final ArchiveStore store;

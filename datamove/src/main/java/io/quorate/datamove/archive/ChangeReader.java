@@ -36,9 +36,9 @@ final class ChangeReader {
   }
 
   /**
-   * Passes on the changes of a file's span, with its other records, block by block: a revision of any size needs little
-   * memory. A file that is missing was completed or merged since it was listed: then its changes are read from the new
-   * file.
+   * Passes on the changes of a file's span, with its other records, block by block: a revision of
+   * any size needs little memory. A file that is missing was completed or merged since it was
+   * listed: then its changes are read from the new file.
    */
   void read(ChangeFile file, Consumer<List<KeyValue>> records) {
     Extent read;
@@ -63,7 +63,9 @@ final class ChangeReader {
     }
   }
 
-  /** Returns how much of a growing file is complete. After a crash, an incomplete block can follow. */
+  /**
+   * Returns how much of a growing file is complete. After a crash, an incomplete block can follow.
+   */
   Extent extent(ChangeFile growing) {
     return read(
         storage.read(growing.name()),
@@ -107,7 +109,10 @@ final class ChangeReader {
     }
   }
 
-  /** Leaves out what is read from another file, and the incomplete revision at the end of a file that grows. */
+  /**
+   * Leaves out what is read from another file, and the incomplete revision at the end of a file
+   * that grows.
+   */
   private static List<KeyValue> within(Timeline.Span span, List<KeyValue> records) {
     return records.stream()
         .filter(record -> BackupRecords.isLease(record)
@@ -118,7 +123,10 @@ final class ChangeReader {
         .toList();
   }
 
-  /** Returns the next block, or nothing at the end and where a crash left an incomplete block in a growing file. */
+  /**
+   * Returns the next block, or nothing at the end and where a crash left an incomplete block in a
+   * growing file.
+   */
   private Optional<List<KeyValue>> next(DataInputStream in, ChangeFile file) throws IOException {
     try {
       return BlockReader.next(in, file.name(), 0);

@@ -12,9 +12,9 @@ interface ChangeWriter extends AutoCloseable {
   int BLOCK_BYTES = 2 << 20;
 
   /**
-   * Appends records. They end with a checkpoint, or with a change if they are a fragment of one revision. Further
-   * fragments of that revision follow, and the last one ends with the revision's checkpoint. A revision counts only
-   * with its checkpoint.
+   * Appends records. They end with a checkpoint, or with a change if they are a fragment of one
+   * revision. Further fragments of that revision follow, and the last one ends with the revision's
+   * checkpoint. A revision counts only with its checkpoint.
    */
   void append(List<KeyValue> records);
 

@@ -18,7 +18,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Finds the times to live of the leases that changes name, once for each lease. Not thread-safe. */
+/**
+ * Finds the times to live of the leases that changes name, once for each lease. Not thread-safe.
+ */
 final class LeaseTimes {
   /** Number of remembered leases. The time of a forgotten lease is recorded again. */
   private static final int REMEMBERED = 100_000;
@@ -42,8 +44,8 @@ final class LeaseTimes {
   }
 
   /**
-   * Returns a record for each lease that was not named before. While the cluster is unavailable, the record follows with
-   * later changes.
+   * Returns a record for each lease that was not named before. While the cluster is unavailable,
+   * the record follows with later changes.
    */
   List<KeyValue> of(List<WatchEvent> changes) throws InterruptedException {
     long deadline = System.nanoTime();

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which small files of changes to merge into a larger one. Files grow in steps, so that each change is rewritten
- * at most a few times, and fewer than 100 small files remain next to each other. Pure.
+ * Decides which small files of changes to merge into a larger one. Files grow in steps, so that
+ * each change is rewritten at most a few times, and fewer than 100 small files remain next to each
+ * other. Pure.
  */
 final class MergePlan {
   /** Files of this size are not merged any more. */

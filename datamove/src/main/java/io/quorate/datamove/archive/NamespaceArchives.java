@@ -26,7 +26,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The archive of all namespaces: an ordinary archive for each in a folder of its own, and their list. Not thread-safe. Blocks on I/O.
+ * The archive of all namespaces: an ordinary archive for each in a folder of its own, and their
+ * list. Not thread-safe. Blocks on I/O.
  *
  * @hidden
  */
@@ -132,8 +133,9 @@ public final class NamespaceArchives {
   }
 
   /**
-   * Returns the last revision that the archives of the existing namespaces have reached. An archive of a tenant does not count if it
-   * is incomplete or ends long before another one: the restore would lose the later changes of all.
+   * Returns the last revision that the archives of the existing namespaces have reached. An archive
+   * of a tenant does not count if it is incomplete or ends long before another one: the restore
+   * would lose the later changes of all.
    *
    * @throws BackupException if that is so for the archive of {@code default}
    */

@@ -7,10 +7,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the revision that a cluster had at a time, from the records of an archive in their order. Not thread-safe.
+ * Finds the revision that a cluster had at a time, from the records of an archive in their order.
+ * Not thread-safe.
  *
- * <p>A running archive writes a checkpoint with the time about once a second. Changes between two such checkpoints that
- * are further apart were made at an unknown time between them.
+ * <p>A running archive writes a checkpoint with the time about once a second. Changes between two
+ * such checkpoints that are further apart were made at an unknown time between them.
  */
 final class TimeSearch {
   /** Greatest uncertainty that is accepted. */

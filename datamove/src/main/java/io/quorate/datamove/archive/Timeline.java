@@ -6,16 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The revisions that an archive can restore: those of its base backups, and those that an unbroken sequence of change
- * files reaches from a base. Pure.
+ * The revisions that an archive can restore: those of its base backups, and those that an unbroken
+ * sequence of change files reaches from a base. Pure.
  *
  * @param bases revisions of the complete base backups
  * @param spans revisions covered by each change file
  */
 record Timeline(List<Long> bases, List<Span> spans) {
-  /**
-   * A range of revisions: above {@code from}, up to and including {@code to}.
-   */
+  /** A range of revisions: above {@code from}, up to and including {@code to}. */
   record Span(long from, long to) {}
 
   Timeline {

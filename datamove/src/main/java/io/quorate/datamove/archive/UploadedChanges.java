@@ -11,11 +11,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects changes for a few seconds and writes them as a complete file. {@link ChangeMerger} merges these files later.
- * The clock is a parameter.
+ * Collects changes for a few seconds and writes them as a complete file. {@link ChangeMerger}
+ * merges these files later. The clock is a parameter.
  */
 final class UploadedChanges implements ChangeWriter {
-  /** With the interval of {@link #sync} and an upload, a change is durable after less than five seconds. */
+  /**
+   * With the interval of {@link #sync} and an upload, a change is durable after less than five
+   * seconds.
+   */
   private static final long CHANGES_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Without changes, only the revision is recorded. */

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 public final class AuthExport {
   private AuthExport() {}
 
-  /** Users and roles belong to the whole cluster: the copy of a prefix records only whether authentication is enabled. */
+  /**
+   * Users and roles belong to the whole cluster: the copy of a prefix records only whether
+   * authentication is enabled.
+   */
   public static CompletableFuture<AuthImage> of(KvClient client) {
     return client
         .base()

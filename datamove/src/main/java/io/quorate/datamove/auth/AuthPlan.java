@@ -28,8 +28,8 @@ final class AuthPlan {
   private AuthPlan() {}
 
   /**
-   * Returns the calls in their order; none if nothing is missing. Users that exist in the target keep their passwords.
-   * Users and roles that only the target has remain.
+   * Returns the calls in their order; none if nothing is missing. Users that exist in the target
+   * keep their passwords. Users and roles that only the target has remain.
    */
   static List<AdministerRequest> calls(AuthImage source, AuthImage target) {
     List<AdministerRequest.Builder> calls = new ArrayList<>();

@@ -40,8 +40,8 @@ public final class AuthTarget {
   }
 
   /**
-   * Checks, before anything is written, that {@link #copy} and {@link #enable} can make the target as closed as a
-   * backup.
+   * Checks, before anything is written, that {@link #copy} and {@link #enable} can make the target
+   * as closed as a backup.
    */
   public void requireRestorable(AuthImage source) {
     if (!source.enabled() && source.users().isEmpty()) {
@@ -91,8 +91,7 @@ public final class AuthTarget {
   /** Enables authentication. From then on, this client needs a user. May be repeated. */
   public void enable() {
     if (!isEnabled()) {
-      var unused =
-          send(AdministerRequest.newBuilder().setEnable(AuthEnableRequest.getDefaultInstance()));
+      send(AdministerRequest.newBuilder().setEnable(AuthEnableRequest.getDefaultInstance()));
     }
   }
 

@@ -29,8 +29,8 @@ final class BackupBarrier implements AutoCloseable {
   }
 
   /**
-   * Continues the barrier of an interrupted restore, or creates one. Regions accept only versions above the GC safe
-   * point, so it remains for a day unless the restore is {@link #complete}.
+   * Continues the barrier of an interrupted restore, or creates one. Regions accept only versions
+   * above the GC safe point, so it remains for a day unless the restore is {@link #complete}.
    */
   static BackupBarrier ofRestore(QuorateClient client) {
     long newest = client.snapshot().join().revision();

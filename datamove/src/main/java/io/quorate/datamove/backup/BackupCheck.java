@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 public final class BackupCheck {
   private BackupCheck() {}
 
-  /** Compares all checksums, decodes all keys and counts them. Throws {@link BackupException} at the first fault. */
+  /**
+   * Compares all checksums, decodes all keys and counts them. Throws {@link BackupException} at the
+   * first fault.
+   */
   public static void run(BackupSource source) {
     Manifest manifest = source.manifest();
     LongAdder keys = new LongAdder();
@@ -37,6 +40,6 @@ public final class BackupCheck {
           source.verify(file);
           return file.name();
         }));
-    var unused = BackupJobs.run(parallel, checks, () -> progress.accept("verifying checksums"));
+    BackupJobs.run(parallel, checks, () -> progress.accept("verifying checksums"));
   }
 }

@@ -10,7 +10,10 @@ import java.util.concurrent.ExecutionException;
 final class BackupJobs {
   private BackupJobs() {}
 
-  /** Returns the results in the order of the jobs. Throws the first failure and interrupts the other jobs. */
+  /**
+   * Returns the results in the order of the jobs. Throws the first failure and interrupts the other
+   * jobs.
+   */
   static <T> List<T> run(int parallel, List<Callable<T>> jobs, Runnable everyFewSeconds) {
     try (ParallelJobs<T> running = new ParallelJobs<>("backup", parallel, jobs)) {
       return running.await(result -> {}, everyFewSeconds);

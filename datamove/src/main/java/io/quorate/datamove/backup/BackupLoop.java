@@ -36,9 +36,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Creates a backup of leases, users, roles, and all keys at one revision, which a GC barrier keeps readable. It uses ordinary reads, so splits,
- * replica moves and lost stores do not disturb it. Used once. Blocks the caller's thread; its own threads read the
- * data.
+ * Creates a backup of leases, users, roles, and all keys at one revision, which a GC barrier keeps
+ * readable. It uses ordinary reads, so splits, replica moves and lost stores do not disturb it.
+ * Used once. Blocks the caller's thread; its own threads read the data.
  */
 @Api
 public final class BackupLoop {
@@ -105,7 +105,10 @@ public final class BackupLoop {
     this.retries = new Retries(progress);
   }
 
-  /** Runs the backup. If it throws {@link BackupException} or an exception of the client, there is no valid backup. */
+  /**
+   * Runs the backup. If it throws {@link BackupException} or an exception of the client, there is
+   * no valid backup.
+   */
   public Taken run() {
     try (BackupBarrier barrier = BackupBarrier.ofBackup(client.base())) {
       RangeOptions atRevision = RangeOptions.DEFAULT

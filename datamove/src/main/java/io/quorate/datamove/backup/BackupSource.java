@@ -13,7 +13,10 @@ public interface BackupSource extends AutoCloseable {
   /** Returns the description of the content. */
   Manifest manifest();
 
-  /** Returns the users and roles; empty if an older version wrote the source, which did not record them. */
+  /**
+   * Returns the users and roles; empty if an older version wrote the source, which did not record
+   * them.
+   */
   Optional<AuthImage> auth();
 
   /** Reads a complete file, and throws an exception if it does not match the manifest. */

@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
-/** Files of a backup. Several threads may read and write them, each one a different file. Blocks on I/O. */
+/**
+ * Files of a backup. Several threads may read and write them, each one a different file. Blocks on
+ * I/O.
+ */
 @Api
 public final class BackupStore implements BackupSource {
   private static final int BUFFER_BYTES = 1 << 20;

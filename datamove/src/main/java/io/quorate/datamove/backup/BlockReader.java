@@ -20,7 +20,8 @@ public final class BlockReader {
   private BlockReader() {}
 
   /**
-   * Returns the keys of the next block; empty at the end of the input, or if the length equals {@code end}.
+   * Returns the keys of the next block; empty at the end of the input, or if the length equals
+   * {@code end}.
    *
    * @param name name of the input for error messages
    */

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the buckets of a database file of bbolt, etcd's storage engine: B+trees in pages of a fixed size, with
- * little-endian numbers. Holds one page of each level in memory. Not thread-safe. Blocks on I/O.
+ * Reads the buckets of a database file of bbolt, etcd's storage engine: B+trees in pages of a fixed
+ * size, with little-endian numbers. Holds one page of each level in memory. Not thread-safe. Blocks
+ * on I/O.
  */
 final class BoltFile implements AutoCloseable {
   private static final int MAGIC = 0xED0CDAED;
@@ -39,7 +40,10 @@ final class BoltFile implements AutoCloseable {
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
-  /** A bucket starts with its root page (8) and a sequence (8). With root page 0, its only page follows. */
+  /**
+   * A bucket starts with its root page (8) and a sequence (8). With root page 0, its only page
+   * follows.
+   */
   private static final int BUCKET_HEADER_BYTES = 16;
 
   // Limits for a corrupt file. A leaf has few values if they are large.

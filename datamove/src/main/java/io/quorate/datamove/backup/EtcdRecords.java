@@ -14,9 +14,15 @@ import java.nio.ByteBuffer;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Decodes the records in the buckets of etcd 3.4 to 3.6. Throws {@link BackupException} if one is invalid. Pure. */
+/**
+ * Decodes the records in the buckets of etcd 3.4 to 3.6. Throws {@link BackupException} if one is
+ * invalid. Pure.
+ */
 final class EtcdRecords {
-  /** A revision is its main part (8 bytes, big-endian), an underscore and its sub-revision (8). A deletion has one more. */
+  /**
+   * A revision is its main part (8 bytes, big-endian), an underscore and its sub-revision (8). A
+   * deletion has one more.
+   */
   private static final int REVISION_BYTES = 17;
 
   private EtcdRecords() {}
@@ -49,7 +55,10 @@ final class EtcdRecords {
     return new Manifest.BackupLease(number(lease, 1), number(lease, 2));
   }
 
-  /** Decodes a record of the bucket {@code authUsers}: name (field 1), password hash (2), roles (3), options (4). */
+  /**
+   * Decodes a record of the bucket {@code authUsers}: name (field 1), password hash (2), roles (3),
+   * options (4).
+   */
   static User user(byte[] value) {
     UnknownFieldSet user = fields(ByteString.copyFrom(value));
     SortedSet<String> roles = new TreeSet<>();

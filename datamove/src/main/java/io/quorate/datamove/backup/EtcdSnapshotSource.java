@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
 /**
- * A snapshot file of etcd 3.4 to 3.6, in the form of a backup at its last revision. The file is ordered by revision, so
- * its keys are sorted in a temporary directory. Thread-safe. Blocks on I/O.
+ * A snapshot file of etcd 3.4 to 3.6, in the form of a backup at its last revision. The file is
+ * ordered by revision, so its keys are sorted in a temporary directory. Thread-safe. Blocks on I/O.
  */
 @Api
 public final class EtcdSnapshotSource implements BackupSource {
@@ -43,14 +43,15 @@ public final class EtcdSnapshotSource implements BackupSource {
   /**
    * Verifies and reads a file.
    *
-   * @param needsChecksum whether to refuse a file without a checksum, such as a copy of a member's {@code snap/db}
+   * @param needsChecksum whether to refuse a file without a checksum, such as a copy of a member's
+   *     {@code snap/db}
    */
   public EtcdSnapshotSource(Path file, boolean needsChecksum) {
     this.keys = new LatestChanges();
     try (BoltFile bolt = new BoltFile(file)) {
       long bytes = Files.size(file);
       if (bytes % UNIT_BYTES == SnapshotFile.SUM_BYTES) {
-        var unused = FileChecksum.verifySha256(file);
+        FileChecksum.verifySha256(file);
       } else if (needsChecksum) {
         throw new BackupException(
             file

@@ -16,7 +16,10 @@ final class FileChecksum {
 
   private FileChecksum() {}
 
-  /** Compares the end of a file with the checksum of everything before it, and returns the size of the file. */
+  /**
+   * Compares the end of a file with the checksum of everything before it, and returns the size of
+   * the file.
+   */
   static long verifySha256(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

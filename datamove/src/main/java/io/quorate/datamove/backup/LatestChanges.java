@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The last change of each key, in key order. Sorted in temporary files, so that the number of changes is limited by disk space only.
- * Changes are added on one thread; afterwards several threads can read.
+ * The last change of each key, in key order. Sorted in temporary files, so that the number of
+ * changes is limited by disk space only. Changes are added on one thread; afterwards several
+ * threads can read.
  *
  * @hidden
  */
@@ -31,10 +32,15 @@ public final class LatestChanges implements AutoCloseable {
   private final Spool spool = Spool.unlimited(Path.of(System.getProperty("java.io.tmpdir")));
   private final ExternalSort<Bytes, Map.Entry<Bytes, Bytes>> sort = PairFormat.sortIn(spool);
 
-  /** Size at which replaced changes are removed, so that the space depends on the keys and not on their changes. */
+  /**
+   * Size at which replaced changes are removed, so that the space depends on the keys and not on
+   * their changes.
+   */
   private long mergeBytes = FIRST_MERGE_BYTES;
 
-  /** Adds changes; a deletion has version 0. A later change of the same key replaces an earlier one. */
+  /**
+   * Adds changes; a deletion has version 0. A later change of the same key replaces an earlier one.
+   */
   public void add(List<KeyValue> changes) {
     try {
       for (KeyValue change : changes) {

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Grants leases that existed in another cluster. They are held until their keys are copied and their owners can reach
- * this cluster, even if the copying process dies meanwhile. Stateless.
+ * Grants leases that existed in another cluster. They are held until their keys are copied and
+ * their owners can reach this cluster, even if the copying process dies meanwhile. Stateless.
  *
  * @hidden
  */
@@ -36,8 +36,8 @@ public final class LeaseGrants {
   private LeaseGrants() {}
 
   /**
-   * Grants a lease with its original id and holds it. Succeeds if it already exists, from an earlier attempt or a grant
-   * whose response was lost.
+   * Grants a lease with its original id and holds it. Succeeds if it already exists, from an
+   * earlier attempt or a grant whose response was lost.
    */
   public static CompletableFuture<Void> hold(QuorateClient client, long id, long ttlSeconds) {
     return hold(client, id, ttlSeconds, TRIES);
@@ -64,7 +64,10 @@ public final class LeaseGrants {
         });
   }
 
-  /** Returns whether a lease is held. An owner's lease never has that much more time than it was granted. */
+  /**
+   * Returns whether a lease is held. An owner's lease never has that much more time than it was
+   * granted.
+   */
   public static boolean isHeld(LeaseStatus lease) {
     return lease.ttlSeconds() > lease.grantedTtlSeconds() + HELD_MARGIN.toSeconds();
   }
@@ -79,7 +82,9 @@ public final class LeaseGrants {
         || failure instanceof OutcomeUnknownException;
   }
 
-  /** Runs a request for each lease, a limited number of them at the same time, and waits for all. */
+  /**
+   * Runs a request for each lease, a limited number of them at the same time, and waits for all.
+   */
   public static <L> void forEach(
       Collection<L> leases, Function<L, ? extends CompletableFuture<?>> request) {
     List<CompletableFuture<?>> running = new ArrayList<>();

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Description of a backup. It is written last: a backup without a manifest, or with a wrong checksum, is invalid. Pure.
+ * Description of a backup. It is written last: a backup without a manifest, or with a wrong
+ * checksum, is invalid. Pure.
  *
  * @param format format version of the whole backup
  * @param clusterId id of the cluster in hexadecimal
@@ -32,7 +33,10 @@ public record Manifest(
   /** Format of a backup without users and roles, which all versions read. */
   public static final int FORMAT = 2;
 
-  /** Format of a backup with users or roles. Older versions refuse it, since they would restore it without them. */
+  /**
+   * Format of a backup with users or roles. Older versions refuse it, since they would restore it
+   * without them.
+   */
   static final int FORMAT_WITH_AUTH = 3;
 
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up and restores whole namespaces with the client of an operator. A backup of all has one folder for each, and a list that is
- * written last. Not thread-safe. Blocks.
+ * Backs up and restores whole namespaces with the client of an operator. A backup of all has one
+ * folder for each, and a list that is written last. Not thread-safe. Blocks.
  *
  * @hidden
  */
@@ -294,7 +294,8 @@ public final class NamespaceCopies {
   }
 
   /**
-   * Creates a namespace with the keys, revisions, leases, users and settings of another one, except for its port.
+   * Creates a namespace with the keys, revisions, leases, users and settings of another one, except
+   * for its port.
    *
    * @param scratch an empty place with room for a backup
    */
@@ -303,7 +304,7 @@ public final class NamespaceCopies {
     NamespaceSettings settings = namespaces.show(from).join().getInfo().getSettings();
     namespaces.create(to).join();
     listener.onWriting();
-    var unused = in(from, source -> new BackupLoop(source, scratch, parallel, 0, listener).run());
+    in(from, source -> new BackupLoop(source, scratch, parallel, 0, listener).run());
     RestoreLoop.Restored restored = withoutAuthQuota(
         to,
         settings.getAuthQuotaBytes(),

@@ -32,8 +32,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Puts the keys with a prefix from a backup into a cluster that is in use. They get new revisions. Under their own
- * names they keep their leases and times to live; under another prefix they are copies to look at, which never expire. Used once. Blocks.
+ * Puts the keys with a prefix from a backup into a cluster that is in use. They get new revisions.
+ * Under their own names they keep their leases and times to live; under another prefix they are
+ * copies to look at, which never expire. Used once. Blocks.
  */
 @Api
 public final class PrefixRestore {
@@ -100,7 +101,10 @@ public final class PrefixRestore {
     this.rate = TokenBucket.pacing(options.bytesPerSecond());
   }
 
-  /** Returns the number of restored keys. Throws {@link BackupException} if the target prefix already has keys. */
+  /**
+   * Returns the number of restored keys. Throws {@link BackupException} if the target prefix
+   * already has keys.
+   */
   public long run() {
     if (!options.resume() && RestoreLoop.hasKeys(client, KeyRange.prefix(into))) {
       throw new BackupException(

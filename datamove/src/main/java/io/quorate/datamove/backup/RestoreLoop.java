@@ -34,9 +34,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Restores a backup into a new cluster. Leases have their full time to live, keys keep their revisions and versions,
- * and users their passwords. New revisions start above the backup's, and the history before them counts as compacted.
- * Used once. Blocks the caller's thread; its own threads write the data.
+ * Restores a backup into a new cluster. Leases have their full time to live, keys keep their
+ * revisions and versions, and users their passwords. New revisions start above the backup's, and
+ * the history before them counts as compacted. Used once. Blocks the caller's thread; its own
+ * threads write the data.
  */
 @Api
 public final class RestoreLoop {
@@ -66,7 +67,8 @@ public final class RestoreLoop {
    * Restores a whole backup.
    *
    * @param from directory of a backup, or a snapshot file of Quorate
-   * @param resume whether to continue an interrupted restore; otherwise the cluster must have no keys
+   * @param resume whether to continue an interrupted restore; otherwise the cluster must have no
+   *     keys
    */
   public RestoreLoop(
       QuorateClient client,
@@ -122,8 +124,8 @@ public final class RestoreLoop {
   }
 
   /**
-   * Runs the restore. If it throws {@link BackupException} or an exception of the client, the restore can be resumed.
-   * If the source required authentication, the cluster does so on return.
+   * Runs the restore. If it throws {@link BackupException} or an exception of the client, the
+   * restore can be resumed. If the source required authentication, the cluster does so on return.
    */
   public Restored run() {
     // Verify all files before anything is written, to avoid a partial restore.
@@ -186,7 +188,7 @@ public final class RestoreLoop {
 
   private void restore(BackupBarrier barrier, Manifest manifest, AuthImage auth) {
     long first = manifest.revision() + 1 + options.bumpRevision();
-    var unused = retries.join(() -> client.placement().history().raiseRevision(first));
+    retries.join(() -> client.placement().history().raiseRevision(first));
     listener.onWriting();
     retries.run(() -> target.copy(auth));
     auth.users().values().stream()

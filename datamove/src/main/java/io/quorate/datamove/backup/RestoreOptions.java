@@ -8,8 +8,10 @@ import io.quorate.api.Api;
  * @param parallel number of files that are restored at the same time
  * @param bytesPerSecond rate limit; 0: no limit
  * @param resume whether to continue an interrupted restore; otherwise the target must have no keys
- * @param bumpRevision number of revisions to skip after the backup's, so that no revision of the lost cluster recurs
- * @param withoutAuth whether to leave out users and roles, and to accept a target without authentication
+ * @param bumpRevision number of revisions to skip after the backup's, so that no revision of the
+ *     lost cluster recurs
+ * @param withoutAuth whether to leave out users and roles, and to accept a target without
+ *     authentication
  */
 @Api
 public record RestoreOptions(

@@ -12,7 +12,8 @@ final class RestoredHistory {
   private RestoredHistory() {}
 
   /**
-   * Ends all watches of restored regions, and refuses reads and watches of earlier revisions. May be repeated.
+   * Ends all watches of restored regions, and refuses reads and watches of earlier revisions. May
+   * be repeated.
    *
    * @param first first revision after the backup
    */

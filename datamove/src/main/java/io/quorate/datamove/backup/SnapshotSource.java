@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot file, which {@code etcdctl snapshot save} writes from a store's stream. Thread-safe. Blocks on I/O. */
+/**
+ * A snapshot file, which {@code etcdctl snapshot save} writes from a store's stream. Thread-safe.
+ * Blocks on I/O.
+ */
 @Api
 public final class SnapshotSource implements BackupSource {
   /** Default time to live for the leases of a snapshot that names them without their times. */
@@ -43,7 +46,8 @@ public final class SnapshotSource implements BackupSource {
   /**
    * Opens a snapshot.
    *
-   * @param unknownLeaseTtl time to live of the leases if an older version wrote the file, which did not record it
+   * @param unknownLeaseTtl time to live of the leases if an older version wrote the file, which did
+   *     not record it
    */
   public SnapshotSource(Path file, Duration unknownLeaseTtl) {
     this.file = file;
@@ -101,12 +105,12 @@ public final class SnapshotSource implements BackupSource {
   @Override
   public void verify(Manifest.BackupFile all) {
     // The manifest exists only if the checksum is right.
-    var unused = content();
+    content();
   }
 
   @Override
   public void read(Manifest.BackupFile all, Consumer<List<KeyValue>> each) {
-    var unused = readBlocks(records ->
+    readBlocks(records ->
         each.accept(records.stream().filter(record -> !record.key().isEmpty()).toList()));
   }
 

@@ -21,14 +21,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocking requests to an etcd cluster. While the cluster is unavailable, a request is repeated at the next member, for a
- * limited time. Thread-safe.
+ * Blocking requests to an etcd cluster. While the cluster is unavailable, a request is repeated at
+ * the next member, for a limited time. Thread-safe.
  */
 @Api
 public final class EtcdClient implements AutoCloseable {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-  /** Makes a member that is cut off from the others refuse requests and end watches, instead of staying silent. */
+  /**
+   * Makes a member that is cut off from the others refuse requests and end watches, instead of
+   * staying silent.
+   */
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -77,7 +80,10 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  /** Same as {@link #request} with one attempt, for a write that must not take effect after a later one. */
+  /**
+   * Same as {@link #request} with one attempt, for a write that must not take effect after a later
+   * one.
+   */
   public <T> T sendOnce(Function<Channel, T> call) {
     try {
       return call.apply(authenticated());
@@ -89,11 +95,14 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  /** Returns whether the cluster requires authentication. etcd 3.4 reports that only in response to a login. */
+  /**
+   * Returns whether the cluster requires authentication. etcd 3.4 reports that only in response to
+   * a login.
+   */
   public boolean isAuthEnabled() {
     AuthenticateRequest unknownUser = AuthenticateRequest.getDefaultInstance();
     try {
-      var unused = request(to -> within(AuthGrpc.newBlockingStub(to)).authenticate(unknownUser));
+      request(to -> within(AuthGrpc.newBlockingStub(to)).authenticate(unknownUser));
       return true;
     } catch (BackupException e) {
       return !AuthError.NOT_ENABLED.text().equals(Status.fromThrowable(e).getDescription());

@@ -5,7 +5,8 @@ import io.quorate.api.Internal;
 import java.util.List;
 
 /**
- * Classifies the errors of etcd. Their texts are part of its API; their codes differ between versions. Pure.
+ * Classifies the errors of etcd. Their texts are part of its API; their codes differ between
+ * versions. Pure.
  *
  * @hidden
  */

@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * Names feeds so that each destination has a GC barrier of its own, also if the feeds have the same name. Stateless.
+ * Names feeds so that each destination has a GC barrier of its own, also if the feeds have the same
+ * name. Stateless.
  *
  * @hidden
  */
@@ -22,7 +23,8 @@ public final class FeedNames {
   /**
    * Returns the name of a feed in the cluster.
    *
-   * @param destination distinguishes the destination from all others, and is the same at every start
+   * @param destination distinguishes the destination from all others, and is the same at every
+   *     start
    */
   public static String of(String name, String destination) {
     return name + "#"
@@ -31,7 +33,10 @@ public final class FeedNames {
             .substring(0, ID_CHARS);
   }
 
-  /** Returns the random id of a destination from one of its files, which is created at the first start. Blocks on I/O. */
+  /**
+   * Returns the random id of a destination from one of its files, which is created at the first
+   * start. Blocks on I/O.
+   */
   public static String storedId(FileStorage storage, String file) {
     try (InputStream in = storage.read(file)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a feed into its sinks, with a {@link ChangeSinkLoop} and a thread for each part. The caller's thread measures the
- * lag and reports the progress, also while a sink blocks. Used once.
+ * Runs a feed into its sinks, with a {@link ChangeSinkLoop} and a thread for each part. The
+ * caller's thread measures the lag and reports the progress, also while a sink blocks. Used once.
  *
  * @hidden
  */
@@ -78,7 +78,9 @@ public final class FeedRunner {
     this.reports = reports;
   }
 
-  /** Returns the number of revisions that are not stored yet, measured once a second. Thread-safe. */
+  /**
+   * Returns the number of revisions that are not stored yet, measured once a second. Thread-safe.
+   */
   public long behind() {
     return behind;
   }
@@ -89,7 +91,8 @@ public final class FeedRunner {
   }
 
   /**
-   * Runs until the thread is interrupted, a part fails, or all copies are complete and only they were requested.
+   * Runs until the thread is interrupted, a part fails, or all copies are complete and only they
+   * were requested.
    *
    * @param sinks one for each part; they remain open
    */
@@ -116,7 +119,7 @@ public final class FeedRunner {
       monitor(running);
     } finally {
       threads.shutdownNow();
-      var unused = threads.awaitTermination(STOP.toSeconds(), TimeUnit.SECONDS);
+      threads.awaitTermination(STOP.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -156,7 +159,7 @@ public final class FeedRunner {
 
   private static void requireSuccess(Future<Boolean> ended) throws InterruptedException {
     try {
-      var unused = ended.get();
+      ended.get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException known
           ? known

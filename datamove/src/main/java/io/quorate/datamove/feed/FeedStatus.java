@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * @param parts last stored checkpoint of each part
  * @param newest newest revision of the cluster; empty while it does not respond
- * @param stalled for how long the slowest part has stored nothing; empty unless that is unusually long
+ * @param stalled for how long the slowest part has stored nothing; empty unless that is unusually
+ *     long
  * @param copy progress of the copy; empty text afterwards
  */
 @Api

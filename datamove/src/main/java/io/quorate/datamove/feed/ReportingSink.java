@@ -18,7 +18,10 @@ class ReportingSink implements ChangeSink {
     this.listener = listener;
   }
 
-  /** The result is a {@link BufferedChangeSink} if the sink is one: that decides when the checkpoint advances. */
+  /**
+   * The result is a {@link BufferedChangeSink} if the sink is one: that decides when the checkpoint
+   * advances.
+   */
   static ChangeSink of(ChangeSink sink, ProgressListener listener) {
     return sink instanceof BufferedChangeSink buffered
         ? new Buffered(buffered, listener)

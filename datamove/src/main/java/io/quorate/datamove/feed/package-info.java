@@ -1,4 +1,7 @@
-/** Runs the change feeds of archives, mirrors and sinks, and identifies them. Internal to this module. */
+/**
+ * Runs the change feeds of archives, mirrors and sinks, and identifies them. Internal to this
+ * module.
+ */
 @NullMarked
 package io.quorate.datamove.feed;
 

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Makes the new cluster as closed as the source. etcd's API discloses roles but no passwords, so the operator adds the
- * users and enables authentication. Not thread-safe. Blocks.
+ * Makes the new cluster as closed as the source. etcd's API discloses roles but no passwords, so
+ * the operator adds the users and enables authentication. Not thread-safe. Blocks.
  */
 final class AuthMigration {
   private final EtcdSource source;
@@ -52,7 +52,10 @@ final class AuthMigration {
             "etcd requires authentication. Before the cut-over, " + String.join("; ", steps));
   }
 
-  /** Copies the roles and their grants. Throws {@link BackupException} if the new cluster is not ready to be opened. */
+  /**
+   * Copies the roles and their grants. Throws {@link BackupException} if the new cluster is not
+   * ready to be opened.
+   */
   AuthImage copy() {
     AuthImage auth = source.auth();
     todo(auth).ifPresent(text -> {

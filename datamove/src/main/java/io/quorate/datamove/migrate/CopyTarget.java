@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * Writes versions of the source into the new cluster, and makes it assign only later revisions itself. Thread-safe.
- * Blocks until the cluster has confirmed.
+ * Writes versions of the source into the new cluster, and makes it assign only later revisions
+ * itself. Thread-safe. Blocks until the cluster has confirmed.
  */
 final class CopyTarget {
 

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens the new cluster: no write reaches the source any more, its last changes are applied, and from then on the new
- * cluster takes the writes. If any step fails, the source continues. Used once. Blocks.
+ * Opens the new cluster: no write reaches the source any more, its last changes are applied, and
+ * from then on the new cluster takes the writes. If any step fails, the source continues. Used
+ * once. Blocks.
  */
 final class CutOver {
   private static final long POLL_MILLIS = 5;

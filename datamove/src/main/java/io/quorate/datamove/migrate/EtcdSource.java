@@ -81,7 +81,9 @@ public final class EtcdSource {
         .setRangeEnd(TO_THE_END);
   }
 
-  /** Reads the current keys from a key on; fewer than requested if they do not fit into one message. */
+  /**
+   * Reads the current keys from a key on; fewer than requested if they do not fit into one message.
+   */
   Page page(Bytes from, int keys) {
     try {
       return read(from, keys);
@@ -138,8 +140,8 @@ public final class EtcdSource {
   }
 
   /**
-   * Returns the users, without their passwords, and the roles. If this client may not read them, the result only says
-   * that authentication is enabled.
+   * Returns the users, without their passwords, and the roles. If this client may not read them,
+   * the result only says that authentication is enabled.
    */
   AuthImage auth() {
     boolean enabled = etcd.isAuthEnabled();

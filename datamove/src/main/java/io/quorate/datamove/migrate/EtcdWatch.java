@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of the source after a revision, in their order. Opens the watch again after a failure. etcd sends each
- * revision alone, so responses are requested ahead up to a limit, and those at hand are returned together. Not
- * thread-safe.
+ * All changes of the source after a revision, in their order. Opens the watch again after a
+ * failure. etcd sends each revision alone, so responses are requested ahead up to a limit, and
+ * those at hand are returned together. Not thread-safe.
  */
 final class EtcdWatch implements AutoCloseable {
   private static final long RETRY_MILLIS = 200;
@@ -65,7 +65,8 @@ final class EtcdWatch implements AutoCloseable {
    * Creates a watch that opens with the first {@link #poll}.
    *
    * @param after revision of the last change that is not needed
-   * @param timeout how long the watch is opened again before {@link EtcdUnavailableException} is thrown
+   * @param timeout how long the watch is opened again before {@link EtcdUnavailableException} is
+   *     thrown
    */
   EtcdWatch(EtcdSource source, long after, Duration timeout) {
     this.source = source;

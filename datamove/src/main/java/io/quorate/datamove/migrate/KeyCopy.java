@@ -25,8 +25,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Copies the current keys of the source, page by page, on threads of its own. Each page has its own revision, so the
- * source may be compacted meanwhile; the changes of all revisions are applied by others. Thread-safe.
+ * Copies the current keys of the source, page by page, on threads of its own. Each page has its own
+ * revision, so the source may be compacted meanwhile; the changes of all revisions are applied by
+ * others. Thread-safe.
  */
 final class KeyCopy implements AutoCloseable {
 
@@ -125,7 +126,10 @@ final class KeyCopy implements AutoCloseable {
     return new CopiedChange(kv, COPIED | (kv.key().hashCode() & (COPIED - 2)));
   }
 
-  /** Returns the state with the progress of the copy: everything before its {@code copyFrom} is written. */
+  /**
+   * Returns the state with the progress of the copy: everything before its {@code copyFrom} is
+   * written.
+   */
   MigrationState state() {
     return state;
   }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Leases of the source that exist in the new cluster too, with the same ids. They are held there until the new cluster is
- * open, since only the source decides when they end. Thread-safe. Blocks.
+ * Leases of the source that exist in the new cluster too, with the same ids. They are held there
+ * until the new cluster is open, since only the source decides when they end. Thread-safe. Blocks.
  */
 final class LeaseCopies {
   private static final Duration RENEW_EVERY = Duration.ofHours(1);
@@ -37,8 +37,8 @@ final class LeaseCopies {
   /**
    * Returns the lease to attach a copied key to.
    *
-   * @return 0 if the lease has ended: the source has deleted the key, or attached it to another lease, and that change
-   *     follows
+   * @return 0 if the lease has ended: the source has deleted the key, or attached it to another
+   *     lease, and that change follows
    */
   synchronized long of(long lease) {
     if (lease == 0 || held.containsKey(lease)) {
@@ -95,8 +95,8 @@ final class LeaseCopies {
   }
 
   /**
-   * Lets the leases expire, each after the time that it has left in the source. Called when the new cluster is open. A
-   * lease that its owner has renewed there since keeps its time.
+   * Lets the leases expire, each after the time that it has left in the source. Called when the new
+   * cluster is open. A lease that its owner has renewed there since keeps its time.
    */
   synchronized void release() {
     boolean available = true;

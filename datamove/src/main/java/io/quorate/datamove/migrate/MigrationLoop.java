@@ -27,8 +27,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a running etcd cluster into a new cluster with all revisions, follows its changes, and opens the new cluster on
- * request. Can be stopped at any point and started again. Blocks the caller's thread.
+ * Copies a running etcd cluster into a new cluster with all revisions, follows its changes, and
+ * opens the new cluster on request. Can be stopped at any point and started again. Blocks the
+ * caller's thread.
  */
 public final class MigrationLoop {
   private static final Duration POLL = Duration.ofMillis(200);
@@ -41,7 +42,9 @@ public final class MigrationLoop {
   /** More keys than a migration creates itself. */
   private static final int OWN_KEYS = 1_000;
 
-  /** The history of the new cluster from the first revision on: older versions are still written. */
+  /**
+   * The history of the new cluster from the first revision on: older versions are still written.
+   */
   private static final long FIRST_REVISION = 1;
 
   private final EtcdSource source;
@@ -62,7 +65,8 @@ public final class MigrationLoop {
    * @param parallel number of pages that are copied at the same time
    * @param keepHistory how long a stopped migration can be continued, at most a day
    * @param gatewayTimeout time for forwarding gateways to finish the calls in progress
-   * @param withoutAuth whether to copy no roles, and to open the new cluster even if it is less closed than the source
+   * @param withoutAuth whether to copy no roles, and to open the new cluster even if it is less
+   *     closed than the source
    */
   public record Settings(
       boolean cutOver,
@@ -87,7 +91,8 @@ public final class MigrationLoop {
    * Result of a migration.
    *
    * @param revision last revision of the source
-   * @param pause time for which the calls of clients waited; zero if another process opened the cluster
+   * @param pause time for which the calls of clients waited; zero if another process opened the
+   *     cluster
    */
   public record Opened(long revision, Duration pause) {}
 
@@ -111,12 +116,12 @@ public final class MigrationLoop {
   }
 
   /**
-   * Runs until the new cluster is open, the thread is interrupted, or the migration cannot continue. Waits while one of
-   * the clusters is unavailable, unless it has been so from the start.
+   * Runs until the new cluster is open, the thread is interrupted, or the migration cannot
+   * continue. Waits while one of the clusters is unavailable, unless it has been so from the start.
    */
   public Opened run() throws InterruptedException {
     if (client.get(MigrationKeys.OPEN).join().isEmpty()) {
-      var unused = source.cluster();
+      source.cluster();
       if (!settings.withoutAuth()) {
         auth.todo().ifPresent(progress);
       }
@@ -295,7 +300,10 @@ public final class MigrationLoop {
                 + behind + " behind");
   }
 
-  /** Ends the copies of leases that have ended. All changes up to now are applied first, since they delete the keys. */
+  /**
+   * Ends the copies of leases that have ended. All changes up to now are applied first, since they
+   * delete the keys.
+   */
   private void settle(EtcdWatch watch) throws InterruptedException {
     leases.settle(() -> drain(watch, source.revision()));
     leases.renew();

@@ -10,9 +10,11 @@ import java.util.Optional;
  *
  * @param source id of the etcd cluster
  * @param followed all changes up to this revision are applied
- * @param copiedAt greatest revision at which a page of keys was read: the new cluster's history begins here
+ * @param copiedAt greatest revision at which a page of keys was read: the new cluster's history
+ *     begins here
  * @param copyFrom first key that is still to be copied; empty once all are
- * @param again whether the new cluster may have keys that the source has deleted since, because changes were missed
+ * @param again whether the new cluster may have keys that the source has deleted since, because
+ *     changes were missed
  */
 record MigrationState(
     long source, long followed, long copiedAt, Optional<Bytes> copyFrom, boolean again) {
@@ -23,7 +25,10 @@ record MigrationState(
     return new MigrationState(source, revision, revision, Optional.of(Bytes.EMPTY), false);
   }
 
-  /** Returns the state after the source has removed changes that were not applied yet: all keys are compared again. */
+  /**
+   * Returns the state after the source has removed changes that were not applied yet: all keys are
+   * compared again.
+   */
   MigrationState restart(long revision) {
     return new MigrationState(source, revision, revision, Optional.of(Bytes.EMPTY), true);
   }

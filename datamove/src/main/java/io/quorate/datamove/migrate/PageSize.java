@@ -1,6 +1,9 @@
 package io.quorate.datamove.migrate;
 
-/** Chooses how many keys to request from etcd, which limits a page only by keys, so that pages stay small in bytes. Pure. */
+/**
+ * Chooses how many keys to request from etcd, which limits a page only by keys, so that pages stay
+ * small in bytes. Pure.
+ */
 final class PageSize {
   /** Keys of the first page. It fits into one message even if all values have the greatest size. */
   static final int FIRST = 16;

@@ -18,7 +18,10 @@ final class Chunks {
 
   private Chunks() {}
 
-  /** Returns the writes in chunks of limited size. One write that exceeds the limit alone is a chunk of its own. */
+  /**
+   * Returns the writes in chunks of limited size. One write that exceeds the limit alone is a chunk
+   * of its own.
+   */
   static List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> of(
       Map<Bytes, Optional<MirrorTarget.Value>> writes, RequestLimits target) {
     return Batcher.divide(
@@ -28,7 +31,10 @@ final class Chunks {
         Chunks::bytes);
   }
 
-  /** Returns the size of a write in bytes, with a margin for the message around it. A deletion names its key twice. */
+  /**
+   * Returns the size of a write in bytes, with a margin for the message around it. A deletion names
+   * its key twice.
+   */
   private static int bytes(Map.Entry<Bytes, Optional<MirrorTarget.Value>> write) {
     return 32
         + write.getKey().length()
@@ -38,7 +44,9 @@ final class Chunks {
             .orElse(write.getKey().length());
   }
 
-  /** Returns the failure of a mirror that lost its lock around a write without the lock's condition. */
+  /**
+   * Returns the failure of a mirror that lost its lock around a write without the lock's condition.
+   */
   static BackupException unfenced(Bytes key) {
     return new BackupException(
         "the mirror lost its lock while it wrote the large value of key " + key

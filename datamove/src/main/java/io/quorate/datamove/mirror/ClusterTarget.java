@@ -66,7 +66,7 @@ public final class ClusterTarget implements MirrorTarget {
   @Override
   public long cluster() {
     // The id is known from the first response on.
-    var unused = client.placement().oracle().current().join();
+    client.placement().oracle().current().join();
     return client.placement().keyspaceId().join();
   }
 

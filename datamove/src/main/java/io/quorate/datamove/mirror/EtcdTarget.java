@@ -31,7 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** An etcd cluster as target. Its lock is a key under a lease, which each write requires to exist. Not thread-safe. */
+/**
+ * An etcd cluster as target. Its lock is a key under a lease, which each write requires to exist.
+ * Not thread-safe.
+ */
 public final class EtcdTarget implements MirrorTarget {
   private static final long LEASE_SECONDS = 20;
   private static final long RETRY_MILLIS = 500;
@@ -103,8 +106,7 @@ public final class EtcdTarget implements MirrorTarget {
     owned = 0;
     if (revoke.getID() != 0) {
       try {
-        var unused = etcd.sendOnce(
-            to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to)).leaseRevoke(revoke));
+        etcd.sendOnce(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to)).leaseRevoke(revoke));
       } catch (EtcdUnavailableException | BackupException e) {
         // It is no longer kept alive.
       }
@@ -213,8 +215,7 @@ public final class EtcdTarget implements MirrorTarget {
   private void putAlone(Bytes key, PutRequest put) throws IOException {
     requireLock(commit(List.of()));
     try {
-      var unused =
-          etcd.sendOnce(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).put(put));
+      etcd.sendOnce(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).put(put));
     } catch (BackupException e) {
       throw EtcdFailures.isTooLarge(e)
           ? new BackupException(

@@ -16,9 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the keys with a prefix into another cluster and applies every later change there. The checkpoint is a key of the
- * target, written after everything up to it: at each checkpoint the copy equals the source as of one revision. Of several
- * mirrors with the same name one works and the others wait.
+ * Copies the keys with a prefix into another cluster and applies every later change there. The
+ * checkpoint is a key of the target, written after everything up to it: at each checkpoint the copy
+ * equals the source as of one revision. Of several mirrors with the same name one works and the
+ * others wait.
  */
 public final class MirrorLoop {
 
@@ -36,8 +37,10 @@ public final class MirrorLoop {
    * @param prefix keys to copy; empty: all
    * @param into replaces the prefix in the target
    * @param keepHistory how long the source keeps changes for a mirror that is not running
-   * @param equalAt revision of the source at which the target has the same keys already, and no copy is needed
-   * @param withoutAuth whether to accept a target without authentication although the source requires it
+   * @param equalAt revision of the source at which the target has the same keys already, and no
+   *     copy is needed
+   * @param withoutAuth whether to accept a target without authentication although the source
+   *     requires it
    */
   public record Settings(
       String name,
@@ -79,15 +82,18 @@ public final class MirrorLoop {
     this.progress = listener::onLine;
   }
 
-  /** Returns the number of revisions of the source that are not in the target yet, measured once a second. */
+  /**
+   * Returns the number of revisions of the source that are not in the target yet, measured once a
+   * second.
+   */
   public long behind() {
     FeedRunner running = runner;
     return running == null ? 0 : running.behind();
   }
 
   /**
-   * Runs until the thread is interrupted or the mirror cannot continue. Waits while the source or the target is
-   * unavailable, unless it has been so from the start.
+   * Runs until the thread is interrupted or the mirror cannot continue. Waits while the source or
+   * the target is unavailable, unless it has been so from the start.
    */
   public void run() throws InterruptedException {
     try (MirrorTarget to = target) {

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies the batches of a feed to a {@link MirrorTarget}: the last change of each key, and then the checkpoint. A batch
- * is safe to repeat. Not thread-safe. Blocks.
+ * Applies the batches of a feed to a {@link MirrorTarget}: the last change of each key, and then
+ * the checkpoint. A batch is safe to repeat. Not thread-safe. Blocks.
  */
 final class MirrorSink implements BufferedChangeSink {
   private final MirrorTarget target;
@@ -63,7 +63,10 @@ final class MirrorSink implements BufferedChangeSink {
     return target.get(checkpointKey).isPresent();
   }
 
-  /** Throws if the target's checkpoint belongs to another cluster or other keys. Older versions did not record that. */
+  /**
+   * Throws if the target's checkpoint belongs to another cluster or other keys. Older versions did
+   * not record that.
+   */
   void requireSameSource() {
     if (!hasStarted()) {
       return;

@@ -14,7 +14,8 @@ public interface MirrorTarget extends AutoCloseable {
   /**
    * New value of a key.
    *
-   * @param ttlMillis time to live; 0 for none. In etcd the key remains until its deletion is mirrored
+   * @param ttlMillis time to live; 0 for none. In etcd the key remains until its deletion is
+   *     mirrored
    */
   record Value(Bytes bytes, long ttlMillis) {
     /** Returns a value that does not expire. */
@@ -29,8 +30,8 @@ public interface MirrorTarget extends AutoCloseable {
   }
 
   /**
-   * Waits until no other mirror with this name works. A repeated call takes the lock again, so that earlier writes
-   * with an unknown outcome can no longer take effect.
+   * Waits until no other mirror with this name works. A repeated call takes the lock again, so that
+   * earlier writes with an unknown outcome can no longer take effect.
    *
    * @throws IOException if a later attempt can succeed
    */
@@ -49,9 +50,9 @@ public interface MirrorTarget extends AutoCloseable {
   boolean hasKeys(Bytes prefix);
 
   /**
-   * Writes keys, and returns when all are confirmed. Each write takes effect only while this mirror is the one that
-   * works, so that a paused process cannot overwrite later values. A value that leaves no room for this condition
-   * in its request is written between two checks of the lock.
+   * Writes keys, and returns when all are confirmed. Each write takes effect only while this mirror
+   * is the one that works, so that a paused process cannot overwrite later values. A value that
+   * leaves no room for this condition in its request is written between two checks of the lock.
    *
    * @param keys new values; absent: the key is deleted
    * @throws IOException if the lock was lost

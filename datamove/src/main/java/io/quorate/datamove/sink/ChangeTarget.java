@@ -8,7 +8,8 @@ public interface ChangeTarget extends AutoCloseable {
   /**
    * Returns the stored plan of the feed. At the first start, it stores a new one.
    *
-   * @throws io.quorate.client.changes.ChangeSinkException if the destination has changes of other keys
+   * @throws io.quorate.client.changes.ChangeSinkException if the destination has changes of other
+   *     keys
    */
   FeedPlan plan(FeedPlan fresh) throws IOException, InterruptedException;
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Stores the changes of a range in a {@link ChangeTarget}, with one feed and one thread for each part. */
+/**
+ * Stores the changes of a range in a {@link ChangeTarget}, with one feed and one thread for each
+ * part.
+ */
 public final class ChangeTargetLoop {
 
   private final QuorateClient client;
@@ -60,7 +63,10 @@ public final class ChangeTargetLoop {
     this.progress = listener::onLine;
   }
 
-  /** Runs until the thread is interrupted, a part fails, or all copies are complete and only they were requested. */
+  /**
+   * Runs until the thread is interrupted, a part fails, or all copies are complete and only they
+   * were requested.
+   */
   public void run() throws InterruptedException {
     List<KeyRange> parts = plan().parts();
     ChangeFeedOptions named = feed.withName(FeedNames.of(feed.name(), target.id()));

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Finds the last complete checkpoint in the bytes of a file that {@link ChangeJson} wrote. What follows it is the rest of
- * an interrupted write. Not thread-safe.
+ * Finds the last complete checkpoint in the bytes of a file that {@link ChangeJson} wrote. What
+ * follows it is the rest of an interrupted write. Not thread-safe.
  */
 final class CheckpointScan {
   private static final ObjectMapper MAPPER = new ObjectMapper();

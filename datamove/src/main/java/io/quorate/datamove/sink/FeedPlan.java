@@ -9,12 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Source of the data in a destination. It is stored there before the first change, so that a later start uses the same
- * parts, and a start with other keys is refused. Immutable.
+ * Source of the data in a destination. It is stored there before the first change, so that a later
+ * start uses the same parts, and a start with other keys is refused. Immutable.
  *
  * @param cluster id of the cluster
  * @param range all keys
- * @param parts ranges in key order that together are the range; each has a feed and checkpoints of its own
+ * @param parts ranges in key order that together are the range; each has a feed and checkpoints of
+ *     its own
  */
 public record FeedPlan(long cluster, KeyRange range, List<KeyRange> parts) {
   private static final ObjectMapper MAPPER = new ObjectMapper();

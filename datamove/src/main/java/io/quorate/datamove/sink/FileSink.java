@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the changes of one part of a feed as JSON lines into numbered files {@code changes-PART-NUMBER.jsonl}. Each batch
- * ends with its checkpoint, and is on disk when {@link #store} returns. Each file but the first begins with the
- * checkpoint of the previous one, so the newest file is sufficient to continue. Not thread-safe.
+ * Writes the changes of one part of a feed as JSON lines into numbered files
+ * {@code changes-PART-NUMBER.jsonl}. Each batch ends with its checkpoint, and is on disk when
+ * {@link #store} returns. Each file but the first begins with the checkpoint of the previous one,
+ * so the newest file is sufficient to continue. Not thread-safe.
  */
 final class FileSink implements ChangeSink {
   private static final Pattern NAME = Pattern.compile("changes-(\\d+)-(\\d+)\\.jsonl");

@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A directory of JSON files, locked against other processes. {@code feed.json} describes the feed. */
+/**
+ * A directory of JSON files, locked against other processes. {@code feed.json} describes the feed.
+ */
 public final class FileTarget implements ChangeTarget {
   private static final String PLAN = "feed.json";
 

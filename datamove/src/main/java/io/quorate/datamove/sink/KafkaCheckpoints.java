@@ -15,13 +15,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Texts by name in the first partition of a compacted topic: the checkpoints of feeds, which are written in the same
- * transactions as the changes. Thread-safe.
+ * Texts by name in the first partition of a compacted topic: the checkpoints of feeds, which are
+ * written in the same transactions as the changes. Thread-safe.
  */
 final class KafkaCheckpoints implements CheckpointReader {
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** Longer than the default transaction timeout: an open transaction of another feed hides what follows it. */
+  /**
+   * Longer than the default transaction timeout: an open transaction of another feed hides what
+   * follows it.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
   private final KafkaSettings settings;
@@ -61,7 +64,10 @@ final class KafkaCheckpoints implements CheckpointReader {
     return read(name, IsolationLevel.READ_COMMITTED, false);
   }
 
-  /** Returns the last text with the name that was written without a transaction. Open transactions do not delay it. */
+  /**
+   * Returns the last text with the name that was written without a transaction. Open transactions
+   * do not delay it.
+   */
   Optional<String> lastOutsideTransactions(String name) throws IOException, InterruptedException {
     return read(name, IsolationLevel.READ_UNCOMMITTED, false);
   }

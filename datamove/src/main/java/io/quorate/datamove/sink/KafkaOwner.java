@@ -10,8 +10,9 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The process that a feed into Kafka belongs to: the last one that was started. Kafka fences the producers of the earlier
- * ones, but does not always tell them why they failed, and a new producer would fence its successor. Thread-safe.
+ * The process that a feed into Kafka belongs to: the last one that was started. Kafka fences the
+ * producers of the earlier ones, but does not always tell them why they failed, and a new producer
+ * would fence its successor. Thread-safe.
  */
 final class KafkaOwner {
   private final String id = UUID.randomUUID().toString();
@@ -33,10 +34,13 @@ final class KafkaOwner {
     this.key = "owner/" + name;
   }
 
-  /** Takes the feed over. Must be called before the first producer fences those of the previous owner. */
+  /**
+   * Takes the feed over. Must be called before the first producer fences those of the previous
+   * owner.
+   */
   void claim() throws IOException, InterruptedException {
     try (Producer<byte[], byte[]> producer = new KafkaProducer<>(settings.producer())) {
-      var unused = producer.send(KafkaCheckpoints.record(topic, key, id)).get();
+      producer.send(KafkaCheckpoints.record(topic, key, id)).get();
     } catch (KafkaException | ExecutionException e) {
       throw KafkaFailures.retriable(e);
     }

@@ -11,8 +11,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts changes into Kafka records. The key determines the partition, so the changes of a key remain in order. A
- * deletion has no value. The headers are decimal numbers and words as text. Pure.
+ * Converts changes into Kafka records. The key determines the partition, so the changes of a key
+ * remain in order. A deletion has no value. The headers are decimal numbers and words as text.
+ * Pure.
  */
 final class KafkaRecords {
   private KafkaRecords() {}
@@ -58,6 +59,6 @@ final class KafkaRecords {
   }
 
   private static void header(ProducerRecord<byte[], byte[]> record, String name, String value) {
-    var unused = record.headers().add(name, value.getBytes(StandardCharsets.UTF_8));
+    record.headers().add(name, value.getBytes(StandardCharsets.UTF_8));
   }
 }

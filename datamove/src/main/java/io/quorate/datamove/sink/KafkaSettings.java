@@ -12,7 +12,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Configuration of the Kafka clients: the user's properties, and those that exactly-once delivery requires. Immutable.
+ * Configuration of the Kafka clients: the user's properties, and those that exactly-once delivery
+ * requires. Immutable.
  *
  * @param servers bootstrap servers
  * @param properties from the user's file

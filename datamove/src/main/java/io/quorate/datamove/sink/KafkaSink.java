@@ -17,8 +17,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes each batch and its checkpoint in one Kafka transaction. A new sink with the same transactional id fences the
- * earlier one. Not thread-safe.
+ * Writes each batch and its checkpoint in one Kafka transaction. A new sink with the same
+ * transactional id fences the earlier one. Not thread-safe.
  */
 final class KafkaSink implements ChangeSink {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -71,7 +71,9 @@ final class KafkaSink implements ChangeSink {
     return checkpoints.last(name).map(Checkpoint::parse);
   }
 
-  /** Ends the last transaction, so that it can no longer take effect after the checkpoint is read. */
+  /**
+   * Ends the last transaction, so that it can no longer take effect after the checkpoint is read.
+   */
   private void finishTransaction() throws IOException, InterruptedException {
     Producer<byte[], byte[]> last = producer;
     if (last != null) {
@@ -140,13 +142,16 @@ final class KafkaSink implements ChangeSink {
     }
   }
 
-  /** Fails at once if there is no connection: otherwise every record of the batch would wait for one. */
+  /**
+   * Fails at once if there is no connection: otherwise every record of the batch would wait for
+   * one.
+   */
   private static void send(Producer<byte[], byte[]> open, ProducerRecord<byte[], byte[]> record)
       throws IOException, InterruptedException {
     Future<RecordMetadata> sent = open.send(record);
     if (sent.isDone()) {
       try {
-        var unused = sent.get();
+        sent.get();
       } catch (ExecutionException e) {
         throw KafkaFailures.retriable(e);
       }

@@ -25,7 +25,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class KafkaTarget implements ChangeTarget {
   private static final int TIMEOUT_MILLIS = 15_000;
 
-  /** Holds the largest key with its value, and a checkpoint that contains the largest key as text. */
+  /**
+   * Holds the largest key with its value, and a checkpoint that contains the largest key as text.
+   */
   private static final int MESSAGE_BYTES = 2 * RequestLimits.HIGHEST.bytes();
 
   /** Small, because only full segments are compacted, and every start reads the topic. */
@@ -119,7 +121,7 @@ public final class KafkaTarget implements ChangeTarget {
 
   private void ensure(NewTopic wanted) throws IOException, InterruptedException {
     try {
-      var unused = admin
+      admin
           .describeTopics(
               List.of(wanted.name()), new DescribeTopicsOptions().timeoutMs(TIMEOUT_MILLIS))
           .allTopicNames()
@@ -171,6 +173,7 @@ public final class KafkaTarget implements ChangeTarget {
         return checked(stored.get(), fresh);
       }
       producer.beginTransaction();
+      // The commit fails if the record was not sent.
       var unused = producer.send(KafkaCheckpoints.record(topic, key, fresh.encode()));
       producer.commitTransaction();
       return fresh;

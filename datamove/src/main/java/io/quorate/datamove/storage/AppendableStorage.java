@@ -5,7 +5,9 @@ public interface AppendableStorage extends FileStorage {
   /** Creates a file that readers see while it grows. */
   GrowingFile append(String name);
 
-  /** Cuts a file that was written by {@link #append} to a length and renames it. Durable on return. */
+  /**
+   * Cuts a file that was written by {@link #append} to a length and renames it. Durable on return.
+   */
   void complete(String name, long bytes, String finalName);
 
   /** A file that grows. Not thread-safe. */

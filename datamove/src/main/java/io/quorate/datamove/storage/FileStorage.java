@@ -4,8 +4,9 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * Place for the files of a backup or an archive. {@code toString} returns its name for messages. All methods throw
- * {@link StorageException} if the storage cannot be used. Thread-safe. Blocks on I/O.
+ * Place for the files of a backup or an archive. {@code toString} returns its name for messages.
+ * All methods throw {@link StorageException} if the storage cannot be used. Thread-safe. Blocks on
+ * I/O.
  */
 public interface FileStorage {
   /**
@@ -16,7 +17,9 @@ public interface FileStorage {
    */
   record Entry(String name, boolean isFolder, long bytes) {}
 
-  /** Returns the files and folders directly inside, in any order; none if the place does not exist. */
+  /**
+   * Returns the files and folders directly inside, in any order; none if the place does not exist.
+   */
   List<Entry> list();
 
   /** Returns a place inside this one. It exists as soon as it has a file. */
@@ -29,10 +32,16 @@ public interface FileStorage {
    */
   InputStream read(String name);
 
-  /** Starts a new file. Fails, at the latest in {@link NewFile#finish}, if a file with this name exists. */
+  /**
+   * Starts a new file. Fails, at the latest in {@link NewFile#finish}, if a file with this name
+   * exists.
+   */
   NewFile create(String name);
 
-  /** Writes a small file at once, and replaces an existing one. Readers get the old or the new content. */
+  /**
+   * Writes a small file at once, and replaces an existing one. Readers get the old or the new
+   * content.
+   */
   void put(String name, byte[] content);
 
   /** Deletes a file. Does nothing if it is missing. */

@@ -10,8 +10,8 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /**
- * Reads an object. Continues after a lost connection, which a server also closes when the reader is slow. Not
- * thread-safe.
+ * Reads an object. Continues after a lost connection, which a server also closes when the reader is
+ * slow. Not thread-safe.
  */
 final class S3Input extends InputStream {
   /** Attempts without any progress. */

@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
  * @param prefix beginning of the names of all objects: empty, or it ends with a slash
  */
 public record S3Location(String bucket, String prefix) {
-  /** Also matches a {@code java.nio.file.Path} of the text, which has only one slash after the colon. */
+  /**
+   * Also matches a {@code java.nio.file.Path} of the text, which has only one slash after the
+   * colon.
+   */
   private static final Pattern TEXT = Pattern.compile("s3:/{1,2}([^/]+)(?:/+(.*))?");
 
   private static final Pattern SLASHES = Pattern.compile("/+");

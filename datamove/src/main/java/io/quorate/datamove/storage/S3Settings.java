@@ -35,9 +35,11 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 
 /**
- * How to reach an S3 server. Nothing here asks the metadata service of a cloud unless {@code instanceRole} is set.
+ * How to reach an S3 server. Nothing here asks the metadata service of a cloud unless
+ * {@code instanceRole} is set.
  *
- * @param endpoint address of a server other than AWS, which then has the bucket in the path of its URLs
+ * @param endpoint address of a server other than AWS, which then has the bucket in the path of its
+ *     URLs
  * @param region overrides the usual variables and the profile
  * @param instanceRole whether to use the role of the EC2 instance or container
  * @param authorities PEM file with the authorities to trust; absent: those of the JVM
@@ -94,7 +96,10 @@ public record S3Settings(
     return http;
   }
 
-  /** The SDK's own provider would ask the metadata service for the region, and ignore the authorities. */
+  /**
+   * The SDK's own provider would ask the metadata service for the region, and ignore the
+   * authorities.
+   */
   private AwsCredentialsProvider webIdentity() {
     AwsCredentialsProvider role = StsWebIdentityTokenFileCredentialsProvider.builder()
         .stsClient(StsClient.builder()
@@ -105,7 +110,7 @@ public record S3Settings(
             .build())
         .build();
     try {
-      var unused = role.resolveCredentials();
+      role.resolveCredentials();
       return role;
     } catch (SdkException | IllegalStateException | UncheckedIOException e) {
       throw new StorageException(
@@ -131,7 +136,7 @@ public record S3Settings(
     AwsCredentialsProvider chain =
         AwsCredentialsProviderChain.builder().credentialsProviders(sources).build();
     try {
-      var unused = chain.resolveCredentials();
+      chain.resolveCredentials();
     } catch (SdkClientException e) {
       throw new IllegalArgumentException(
           "no credentials for S3 found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN, or AWS_PROFILE; --s3-instance-role uses the role of an EC2 instance or container",

@@ -86,7 +86,7 @@ final class S3Storage implements FileStorage {
 
   @Override
   public void put(String name, byte[] content) {
-    var unused = request(
+    request(
         "write " + path(name),
         () -> client.putObject(
             request -> request
@@ -122,7 +122,7 @@ final class S3Storage implements FileStorage {
 
   private void deleteObject(String key) {
     // One by one: not every server can delete several at once.
-    var unused = request(
+    request(
         "delete s3://" + location.bucket() + FOLDER_END + key,
         () -> client.deleteObject(request -> request.bucket(location.bucket()).key(key)));
   }

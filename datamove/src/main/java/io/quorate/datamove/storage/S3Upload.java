@@ -14,7 +14,9 @@ import software.amazon.awssdk.utils.BinaryUtils;
 
 /** Uploads an object, in parts if it is large. Needs memory for one part. Not thread-safe. */
 final class S3Upload implements FileStorage.NewFile {
-  /** S3 allows 10,000 parts, so that a file can have 80 GiB. The region of a backup is much smaller. */
+  /**
+   * S3 allows 10,000 parts, so that a file can have 80 GiB. The region of a backup is much smaller.
+   */
   static final int PART_BYTES = 8 << 20;
 
   private final S3Client client;
@@ -102,7 +104,7 @@ final class S3Upload implements FileStorage.NewFile {
           "cannot write " + path + ": it already exists; another process writes to the same place");
     }
     if (uploadId == null) {
-      var unused = S3Storage.request(
+      S3Storage.request(
           "write " + path,
           location,
           () -> client.putObject(
@@ -112,7 +114,7 @@ final class S3Upload implements FileStorage.NewFile {
     sendPart();
     String id = uploadId;
     try {
-      var unused = client.completeMultipartUpload(request -> request
+      client.completeMultipartUpload(request -> request
           .bucket(location.bucket())
           .key(key)
           .uploadId(id)
@@ -128,7 +130,7 @@ final class S3Upload implements FileStorage.NewFile {
 
   private boolean exists() {
     try {
-      var unused = S3Storage.request(
+      S3Storage.request(
           "write " + path,
           location,
           () -> client.headObject(request -> request.bucket(location.bucket()).key(key)));
@@ -149,7 +151,7 @@ final class S3Upload implements FileStorage.NewFile {
 
   static void abort(S3Client client, S3Location location, String key, String uploadId) {
     try {
-      var unused = S3Storage.request(
+      S3Storage.request(
           "remove an unfinished upload of " + key,
           location,
           () -> client.abortMultipartUpload(

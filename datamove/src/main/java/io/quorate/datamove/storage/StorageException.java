@@ -1,6 +1,9 @@
 package io.quorate.datamove.storage;
 
-/** A directory or bucket could not be used. The message says what failed and what to do, in one line. */
+/**
+ * A directory or bucket could not be used. The message says what failed and what to do, in one
+ * line.
+ */
 public class StorageException extends RuntimeException {
   public StorageException(String message) {
     super(message);

@@ -30,8 +30,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Runs one endless transfer for each namespace of a cluster, each on a thread of its own, and follows creations and drops. One
- * namespace cannot stop the others: its failure is reported, and its transfer starts again. Not thread-safe. Blocks.
+ * Runs one endless transfer for each namespace of a cluster, each on a thread of its own, and
+ * follows creations and drops. One namespace cannot stop the others: its failure is reported, and
+ * its transfer starts again. Not thread-safe. Blocks.
  *
  * @hidden
  */
@@ -78,13 +79,17 @@ public final class EachNamespace {
     this.transfer = transfer;
   }
 
-  /** Returns the name of a namespace's folder or topic. One that replaces it has another history, and so another label. */
+  /**
+   * Returns the name of a namespace's folder or topic. One that replaces it has another history,
+   * and so another label.
+   */
   public static String label(NamespaceInfo namespace) {
     return namespace.getName() + "-" + namespace.getId();
   }
 
   /**
-   * Runs until the thread is interrupted or the transfer of {@code default} fails, which is how wrong options show.
+   * Runs until the thread is interrupted or the transfer of {@code default} fails, which is how
+   * wrong options show.
    *
    * @param onListed receives the namespaces every second, before the transfers of new ones start
    */
@@ -132,7 +137,10 @@ public final class EachNamespace {
     }
   }
 
-  /** A new namespace is covered from its first key on. Before, its transfer would make a restore into it fail. */
+  /**
+   * A new namespace is covered from its first key on. Before, its transfer would make a restore
+   * into it fail.
+   */
   private static Listing cover(List<NamespaceStatus> all, Set<Integer> covered) {
     all.stream()
         .filter(status -> status.getKeys() > 0 && !status.getInfo().getRestoring())
@@ -194,7 +202,7 @@ public final class EachNamespace {
       }
     } catch (RuntimeException e) {
       if (info.getId() == NamespaceKeys.DEFAULT) {
-        var unused = failureOfDefault.offer(e);
+        failureOfDefault.offer(e);
       } else {
         failedAtNanos.put(info.getId(), System.nanoTime());
         own.accept("failed, next attempt in " + RETRY_MILLIS / 1000 + " s: "

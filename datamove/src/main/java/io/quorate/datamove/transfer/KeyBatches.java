@@ -37,7 +37,10 @@ public final class KeyBatches {
     return (long) KEY_OVERHEAD_BYTES + kv.key().length() + kv.value().length();
   }
 
-  /** Returns the failure of a batch, with the name of its only key if that is too large for a request. */
+  /**
+   * Returns the failure of a batch, with the name of its only key if that is too large for a
+   * request.
+   */
   public static RuntimeException explained(RuntimeException failure, Bytes firstKey) {
     return Futures.cause(failure) instanceof RefusedException refused
             && refused.code() == RefusalCode.REQUEST_TOO_LARGE

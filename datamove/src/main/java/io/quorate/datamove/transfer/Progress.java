@@ -17,7 +17,8 @@ public final class Progress {
   /**
    * Starts the clock.
    *
-   * @param count counts all keys; first called with the first report, so that a short copy needs no count
+   * @param count counts all keys; first called with the first report, so that a short copy needs no
+   *     count
    */
   public Progress(Supplier<CompletableFuture<Long>> count) {
     this.count = count;

@@ -4,7 +4,10 @@ import io.quorate.api.Api;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Receives the progress of a transfer. Several threads call it, so it must be thread-safe and must not block. */
+/**
+ * Receives the progress of a transfer. Several threads call it, so it must be thread-safe and must
+ * not block.
+ */
 @Api
 public interface ProgressListener {
   /** Returns a listener that passes on only the lines for operators. */
@@ -20,7 +23,10 @@ public interface ProgressListener {
   /** Receives a line for operators: progress, a retry or a warning. Its wording may change. */
   default void onLine(String line) {}
 
-  /** Called at least once before the first data are written. A transfer that fails before has left its target unchanged. */
+  /**
+   * Called at least once before the first data are written. A transfer that fails before has left
+   * its target unchanged.
+   */
   default void onWriting() {}
 
   /**

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Repeats idempotent requests of a backup or restore while the cluster is unavailable. Thread-safe. Blocks.
+ * Repeats idempotent requests of a backup or restore while the cluster is unavailable. Thread-safe.
+ * Blocks.
  *
  * @hidden
  */
@@ -34,7 +35,8 @@ public final class Retries {
    * Sends a request and returns its result.
    *
    * @throws BackupException if the thread is interrupted
-   * @throws CompletionException if the cluster refuses the request, or is unavailable for ten minutes
+   * @throws CompletionException if the cluster refuses the request, or is unavailable for ten
+   *     minutes
    */
   public <T> T join(Supplier<CompletableFuture<T>> request) {
     return call(() -> request.get().join());
@@ -42,7 +44,7 @@ public final class Retries {
 
   /** Same as {@link #join}, for a step that blocks. */
   public void run(Runnable step) {
-    var unused = call(() -> {
+    call(() -> {
       step.run();
       return true;
     });

@@ -1,4 +1,4 @@
-/** What all copies share: batches, retries and progress.  */
+/** What all copies share: batches, retries and progress. */
 @NullMarked
 package io.quorate.datamove.transfer;
 

@@ -223,7 +223,10 @@ class ChangeFilesTest {
     assertThat(merged).isLessThan(4 * written);
   }
 
-  /** Revision r has r changes. They arrive in batches that end anywhere, and the writer is killed after any batch. */
+  /**
+   * Revision r has r changes. They arrive in batches that end anywhere, and the writer is killed
+   * after any batch.
+   */
   @Seeds(40)
   void aRevisionInFragmentsCountsWholeOrNotAtAll(long seed, @TempDir Path directory) {
     Random random = new Random(seed);

@@ -90,7 +90,10 @@ class FileSinkTest {
     return all.toByteArray();
   }
 
-  /** A process can be killed with any part of a batch written, and a power failure can leave zeros at the end. */
+  /**
+   * A process can be killed with any part of a batch written, and a power failure can leave zeros
+   * at the end.
+   */
   @Test
   void anInterruptedWriteIsRepeatedWhereverItEnded() throws Exception {
     Path whole = Files.createDirectory(directory.resolve("whole"));
@@ -121,7 +124,9 @@ class FileSinkTest {
     }
   }
 
-  /** Starts a sink, stores the batch after its checkpoint, and removes the files that this created. */
+  /**
+   * Starts a sink, stores the batch after its checkpoint, and removes the files that this created.
+   */
   private static void continueIn(Path cut, byte[] expected, List<Integer> ends) throws Exception {
     List<Path> before = files(cut);
     try (FileSink sink = sink(cut)) {

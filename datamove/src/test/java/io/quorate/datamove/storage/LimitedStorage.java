@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A directory on a disk that becomes full. As on a real one, the last write leaves a part of its bytes. */
+/**
+ * A directory on a disk that becomes full. As on a real one, the last write leaves a part of its
+ * bytes.
+ */
 public final class LimitedStorage implements AppendableStorage {
   private final AppendableStorage files;
   private final AtomicLong free;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Files in memory, complete or absent as in S3. The process that uses it can be "killed" before any write. */
+/**
+ * Files in memory, complete or absent as in S3. The process that uses it can be "killed" before any
+ * write.
+ */
 public final class MemoryStorage implements FileStorage {
   private final NavigableMap<String, byte[]> files = new TreeMap<>();
   private int writesLeft = Integer.MAX_VALUE;

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.utils.BinaryUtils;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** What the client sends to a server with object lock, a private authority and web identities, all on loopback. */
+/**
+ * What the client sends to a server with object lock, a private authority and web identities, all
+ * on loopback.
+ */
 class S3RequestsTest {
   private static final char[] PASSWORD = "changeit".toCharArray();
   private static final String STS_RESPONSE =

@@ -13,7 +13,10 @@ import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobApiMetadata;
 import org.jclouds.ContextBuilder;
 import org.jclouds.blobstore.BlobStoreContext;
 
-/** An S3 server on loopback, which keeps its objects in a directory. The client finds its credentials as usual. */
+/**
+ * An S3 server on loopback, which keeps its objects in a directory. The client finds its
+ * credentials as usual.
+ */
 public final class S3Server {
   public static final String BUCKET = "backups";
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A history of list appends. Detects the anomalies that are visible in a single read, and determines the order of each
- * list's versions. Pure.
+ * A history of list appends. Detects the anomalies that are visible in a single read, and
+ * determines the order of each list's versions. Pure.
  */
 final class AppendHistory {
   private final Map<Long, SeenTxn> writers = new HashMap<>();

@@ -17,8 +17,10 @@ import java.util.Set;
 
 /**
  * Graph of the order between the transactions of a history. Pure.
- * <p>Real time would need an edge for each pair of transactions. Instead, the end times form a chain of additional
- * nodes. A transaction precedes the node of its end, and the last end before its start precedes the transaction.
+ *
+ * <p>Real time would need an edge for each pair of transactions. Instead, the end times form a
+ * chain of additional nodes. A transaction precedes the node of its end, and the last end before
+ * its start precedes the transaction.
  */
 final class DependencyGraph {
   private record Edge(int to, Dependency kind, String reason) {}
@@ -141,7 +143,10 @@ final class DependencyGraph {
     return low;
   }
 
-  /** Returns a shortest cycle with these kinds of dependencies, from the first component that has one. */
+  /**
+   * Returns a shortest cycle with these kinds of dependencies, from the first component that has
+   * one.
+   */
   Optional<Cycle> cycle(Set<Dependency> kinds) {
     int[] component = Components.of(edges.size(), node -> targets(node, kinds));
     int[] size = new int[edges.size()];

@@ -3,8 +3,9 @@ package io.quorate.embedded.check;
 import java.util.List;
 
 /**
- * A transaction as seen by its client: appends to lists, and reads of whole lists. A list, unlike a register, shows the
- * order of all earlier writes in each read (Kingsbury and Alvaro, Elle, VLDB 2020). Immutable.
+ * A transaction as seen by its client: appends to lists, and reads of whole lists. A list, unlike a
+ * register, shows the order of all earlier writes in each read (Kingsbury and Alvaro, Elle, VLDB
+ * 2020). Immutable.
  *
  * @param id identifies the transaction in messages
  * @param steps in program order

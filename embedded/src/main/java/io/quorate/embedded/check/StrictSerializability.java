@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks whether a history of list appends is strictly serializable. Each read must match the appends of committed
- * transactions. The dependencies between transactions must have no cycle: write before next write, write before read,
- * read before next write, and end before later start. The anomalies have Adya's names (Weak Consistency, MIT 1999).
- * Pure.
+ * Checks whether a history of list appends is strictly serializable. Each read must match the
+ * appends of committed transactions. The dependencies between transactions must have no cycle:
+ * write before next write, write before read, read before next write, and end before later start.
+ * The anomalies have Adya's names (Weak Consistency, MIT 1999). Pure.
  */
 public final class StrictSerializability {
   /** Maximum number of reported anomalies per history. */

@@ -1,6 +1,7 @@
 /**
- * Checks the results that clients received from transactions: some order of all transactions must explain them and
- * agree with real time. Pure. Used by the soak, by the tests of this module and by users' tests.
+ * Checks the results that clients received from transactions: some order of all transactions must
+ * explain them and agree with real time. Pure. Used by the soak, by the tests of this module and by
+ * users' tests.
  */
 @Internal
 @NullMarked

@@ -5,8 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 
 /**
- * Replaces jraft's {@code ZeroByteStringHelper} in the published jar. jraft has that class in protobuf's package, which the
- * module path does not allow. Called only by jraft.
+ * Replaces jraft's {@code ZeroByteStringHelper} in the published jar. jraft has that class in
+ * protobuf's package, which the module path does not allow. Called only by jraft.
  */
 public final class ByteStrings {
   private ByteStrings() {}

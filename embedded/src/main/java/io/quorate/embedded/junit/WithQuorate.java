@@ -9,8 +9,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs the tests of a class against one embedded cluster. It is started before the first test and closed after the last
- * one. {@code @Nested} classes share it, unless they have this annotation themselves. Test methods and constructors may have parameters of type {@code EmbeddedCluster} or {@code QuorateClient}.
+ * Runs the tests of a class against one embedded cluster. It is started before the first test and
+ * closed after the last one. {@code @Nested} classes share it, unless they have this annotation
+ * themselves. Test methods and constructors may have parameters of type {@code EmbeddedCluster} or
+ * {@code QuorateClient}.
  */
 @Documented
 @Inherited
@@ -27,6 +29,9 @@ public @interface WithQuorate {
   /** Keys at which the first regions are split. */
   String[] splitKeys() default {};
 
-  /** Namespace that is created for the parameters of type {@code QuorateClient}; empty: they use {@code default}. */
+  /**
+   * Namespace that is created for the parameters of type {@code QuorateClient}; empty: they use
+   * {@code default}.
+   */
   String namespace() default "";
 }

@@ -5,7 +5,10 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import java.util.List;
 
-/** Applies the client's range options to all keys of a range, for tests that read ranges completely. Stateless. */
+/**
+ * Applies the client's range options to all keys of a range, for tests that read ranges completely.
+ * Stateless.
+ */
 public final class Selecting {
   private Selecting() {}
 

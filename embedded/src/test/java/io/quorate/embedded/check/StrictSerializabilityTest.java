@@ -50,7 +50,10 @@ class StrictSerializabilityTest {
     assertThat(StrictSerializability.anomalies(history)).isEmpty();
   }
 
-  /** Checks that time and memory grow linearly with the history, and that a single wrong read in it is found. */
+  /**
+   * Checks that time and memory grow linearly with the history, and that a single wrong read in it
+   * is found.
+   */
   @Test
   void aLongHistoryIsJudged() {
     int count = 30_000;
@@ -207,8 +210,8 @@ class StrictSerializabilityTest {
   }
 
   /**
-   * Returns transactions that are executed one after the other, each at a moment between its start and its end. The
-   * client does not receive the outcome of some of them.
+   * Returns transactions that are executed one after the other, each at a moment between its start
+   * and its end. The client does not receive the outcome of some of them.
    */
   private static List<SeenTxn> serial(Random random, int count) {
     Map<String, List<Long>> lists = new HashMap<>();

@@ -12,6 +12,7 @@ import io.quorate.client.TxnResult;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.PutRequest;
@@ -38,9 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
 /**
- * Goal: many clients that transfer money among few keys complete more transactions than one client, with fair shares
- * and few failed attempts. Method: the client's coordinators and the regions' hosts run on simulated time. Only waiting
- * takes simulated time, so the results are the same on every machine.
+ * Goal: many clients that transfer money among few keys complete more transactions than one client,
+ * with fair shares and few failed attempts. Method: the client's coordinators and the regions'
+ * hosts run on simulated time. Only waiting takes simulated time, so the results are the same on
+ * every machine.
  */
 class ContentionSimulation {
   private static final long MILLISECOND = 1_000_000;
@@ -207,13 +209,13 @@ class ContentionSimulation {
           .setPut(PutRequest.newBuilder()
               .setKey(key(number).toByteString())
               .setValue(ByteString.copyFromUtf8("0")));
-      var unused = wire.request(key(number), KeyRange.single(key(number)), false, put)
+      Futures.ignore(wire.request(key(number), KeyRange.single(key(number)), false, put)
           .thenAccept(response -> {
             written[number] += response.hasPut() ? 1 : 0;
             if (!over) {
               scheduler.execute(() -> write(wire, number, written));
             }
-          });
+          }));
     }
 
     private SimWire wire(int number) {
@@ -241,7 +243,7 @@ class ContentionSimulation {
       }
       int from = scheduler.random().nextInt(keys);
       int to = (from + 1 + scheduler.random().nextInt(keys - 1)) % keys;
-      var unused = transactions
+      Futures.ignore(transactions
           .transact(tx -> transfer(tx, key(from), key(to)), SimTxnCalls.never())
           .thenAccept(committed -> {
             if (!over) {
@@ -249,7 +251,7 @@ class ContentionSimulation {
               attempts += committed.attempts();
             }
             scheduler.execute(() -> next(transactions, number));
-          });
+          }));
     }
 
     private static CompletableFuture<Boolean> transfer(Transaction tx, Bytes from, Bytes to) {

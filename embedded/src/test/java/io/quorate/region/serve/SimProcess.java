@@ -2,7 +2,10 @@ package io.quorate.region.serve;
 
 import io.quorate.raft.sim.SimScheduler;
 
-/** Simulated process. It can die, or pause for a while (SIGSTOP) and continue as if no time had passed. */
+/**
+ * Simulated process. It can die, or pause for a while (SIGSTOP) and continue as if no time had
+ * passed.
+ */
 final class SimProcess {
   private final SimScheduler scheduler;
   private boolean alive = true;
@@ -28,7 +31,10 @@ final class SimProcess {
     awakeAt = scheduler.nanos() + nanos;
   }
 
-  /** Runs a task in the process. During a pause, the task runs after the pause. A dead process never runs it. */
+  /**
+   * Runs a task in the process. During a pause, the task runs after the pause. A dead process never
+   * runs it.
+   */
   void run(Runnable task) {
     if (!alive) {
       return;

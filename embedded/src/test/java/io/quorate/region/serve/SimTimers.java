@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Pauses of a process on virtual time. Short pauses get a new random length, so that the client's own random numbers do
- * not affect the simulation.
+ * Pauses of a process on virtual time. Short pauses get a new random length, so that the client's
+ * own random numbers do not affect the simulation.
  */
 final class SimTimers implements Executor {
   private static final long PAUSE_MAX_NANOS = 1_000_000_000;

@@ -21,6 +21,7 @@ import io.quorate.client.txn.PrimaryState;
 import io.quorate.client.txn.Selecting;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -53,8 +54,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Sends the requests of a client's coordinator and lock resolver over a {@link SimWire}. Owned by one client of a
- * simulation.
+ * Sends the requests of a client's coordinator and lock resolver over a {@link SimWire}. Owned by
+ * one client of a simulation.
  */
 final class SimTxnCalls implements CommitRequests, LockRequests {
   private final SimWire wire;
@@ -112,17 +113,22 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   /** Delays the response while the process is paused. */
   private <T> CompletableFuture<T> onMessage(CompletableFuture<T> response) {
     CompletableFuture<T> received = new CompletableFuture<>();
-    var unused = response.whenComplete((value, failure) -> wire.process().run(() -> {
-      if (failure == null) {
-        received.complete(value);
-      } else {
-        received.completeExceptionally(failure);
-      }
-    }));
+    Futures.onComplete(
+        response,
+        (value, failure) -> wire.process().run(() -> {
+          if (failure == null) {
+            received.complete(value);
+          } else {
+            received.completeExceptionally(failure);
+          }
+        }));
     return received;
   }
 
-  /** Reads the complete range at the revision of the options, and then applies the other options here. */
+  /**
+   * Reads the complete range at the revision of the options, and then applies the other options
+   * here.
+   */
   @Override
   public CompletableFuture<RangeResult> range(
       KeyRange range,
@@ -185,7 +191,10 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     });
   }
 
-  /** Returns a deadline far in the future. Deadlines use the real clock, which the simulation ignores. */
+  /**
+   * Returns a deadline far in the future. Deadlines use the real clock, which the simulation
+   * ignores.
+   */
   static long never() {
     return System.nanoTime() + 3_600_000_000_000L;
   }

@@ -11,8 +11,9 @@ import io.quorate.region.serve.call.RegionRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Simulated connection of a client to the regions. Requests and responses are delayed, lost, duplicated and reordered,
- * and some requests go to replicas that are not the leader. Owned by one client of a simulation.
+ * Simulated connection of a client to the regions. Requests and responses are delayed, lost,
+ * duplicated and reordered, and some requests go to replicas that are not the leader. Owned by one
+ * client of a simulation.
  */
 final class SimWire {
   private static final int TRIES_MAX = 24;

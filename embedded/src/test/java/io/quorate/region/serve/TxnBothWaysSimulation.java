@@ -41,11 +41,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Goal: clients cannot detect the boundaries of regions. Method: the same random etcd transactions with all their
- * options run on keys of one region and on keys of two. One region evaluates them when it applies them. For two
- * regions, the client evaluates them and uses locks. After each transaction, the results, errors and all keys must be
- * equal. Revisions are compared by the transaction that created them, because their values differ. The client knows
- * only a random earlier revision when a transaction starts.
+ * Goal: clients cannot detect the boundaries of regions. Method: the same random etcd transactions
+ * with all their options run on keys of one region and on keys of two. One region evaluates them
+ * when it applies them. For two regions, the client evaluates them and uses locks. After each
+ * transaction, the results, errors and all keys must be equal. Revisions are compared by the
+ * transaction that created them, because their values differ. The client knows only a random
+ * earlier revision when a transaction starts.
  */
 class TxnBothWaysSimulation {
   private static final long SECOND = 1_000_000_000;
@@ -148,7 +149,10 @@ class TxnBothWaysSimulation {
       }
     }
 
-    /** Runs an operation in one region under a compare in the other, which held at the known revision and no longer does. */
+    /**
+     * Runs an operation in one region under a compare in the other, which held at the known
+     * revision and no longer does.
+     */
     Object afterOutdatedCompare(Function<Bytes, TxnOp> operation) {
       splitInTwo();
       Bytes compared = two.keys.get(0);
@@ -216,8 +220,8 @@ class TxnBothWaysSimulation {
     }
 
     /**
-     * Records the revision of the last transaction. At most one new revision is visible, either in the written keys or,
-     * if the transaction only deleted keys, in the result.
+     * Records the revision of the last transaction. At most one new revision is visible, either in
+     * the written keys or, if the transaction only deleted keys, in the result.
      */
     private static void learn(Side side, List<KeyValue> state, Object response) {
       long newest = state.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
@@ -299,7 +303,10 @@ class TxnBothWaysSimulation {
     }
   }
 
-  /** Creates a random transaction. The same random numbers create the same transaction for both sides. */
+  /**
+   * Creates a random transaction. The same random numbers create the same transaction for both
+   * sides.
+   */
   private record Draw(Random random, Side side) {
     private Bytes key() {
       return side.keys.get(random.nextInt(KEYS));

@@ -9,6 +9,7 @@ import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.concurrent.Futures;
 import io.quorate.embedded.check.SeenTxn;
 import io.quorate.embedded.check.SeenTxn.Append;
 import io.quorate.embedded.check.SeenTxn.Outcome;
@@ -37,10 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Runs small transactions over two or three regions. The client's coordinators and lock resolvers and the regions'
- * hosts and state machines use simulated time, logs, oracle and connections. Messages are lost, delayed, duplicated and
- * reordered. Clients die at any step or pause for longer than their lock TTL. Leaders change, stores crash, and regions
- * are split and merged. At the end, the history must be strictly serializable, and no lock may be left.
+ * Runs small transactions over two or three regions. The client's coordinators and lock resolvers
+ * and the regions' hosts and state machines use simulated time, logs, oracle and connections.
+ * Messages are lost, delayed, duplicated and reordered. Clients die at any step or pause for longer
+ * than their lock TTL. Leaders change, stores crash, and regions are split and merged. At the end,
+ * the history must be strictly serializable, and no lock may be left.
  */
 class TxnSimulation {
   private static final long MILLISECOND = 1_000_000;
@@ -67,7 +69,9 @@ class TxnSimulation {
     new Run(seed, 4, 4, true, true).play();
   }
 
-  /** The same with a read of the whole range, after whose conflicts transactions reserve their keys. */
+  /**
+   * The same with a read of the whole range, after whose conflicts transactions reserve their keys.
+   */
   @Seeds(20)
   void transactionsThatReserveRanges(long seed) {
     Run run = new Run(seed, 4, 4, true, true);
@@ -76,8 +80,8 @@ class TxnSimulation {
   }
 
   /**
-   * Regression: the right region of an aborted merge stayed frozen forever. It received the result only after the left
-   * region had been merged into a third one.
+   * Regression: the right region of an aborted merge stayed frozen forever. It received the result
+   * only after the left region had been merged into a third one.
    */
   @Test
   void absorbingRegionReportsTheMergeOutcomesOfTheLeftRegion() {
@@ -219,10 +223,10 @@ class TxnSimulation {
           return;
         }
         for (ForeignLock lock : locks) {
-          var unused = sweeper
+          Futures.ignore(sweeper
               .calls
               .resolver()
-              .clear(lock.owner(), List.of(lock.range()), lock.isOld(), SimTxnCalls.never());
+              .clear(lock.owner(), List.of(lock.range()), lock.isOld(), SimTxnCalls.never()));
         }
         scheduler.runFor(2 * SECOND);
         cluster.electMissing();
@@ -236,7 +240,7 @@ class TxnSimulation {
       // The simulation may also lose the oracle requests of this read.
       for (int tries = 0; tries < 20 && !done[0]; tries++) {
         boolean[] ended = {false};
-        var unused = reader.readAll().whenComplete((all, failure) -> {
+        Futures.onComplete(reader.readAll(), (all, failure) -> {
           done[0] = failure == null;
           ended[0] = true;
         });
@@ -303,8 +307,8 @@ class TxnSimulation {
         int place = history.size();
         history.add(new SeenTxn(id, List.of(), Outcome.ABORTED, 0, 0));
         List<Integer> drawn = draw();
-        var unused = transactions
-            .transact(
+        Futures.onComplete(
+            transactions.transact(
                 tx -> {
                   List<Step> steps = new ArrayList<>();
                   runs.add(steps);
@@ -321,8 +325,8 @@ class TxnSimulation {
                         return done;
                       });
                 },
-                SimTxnCalls.never())
-            .whenComplete((committed, failure) -> {
+                SimTxnCalls.never()),
+            (committed, failure) -> {
               if (!process.isAlive()) {
                 return;
               }
@@ -382,7 +386,9 @@ class TxnSimulation {
                         .findFirst())))));
       }
 
-      /** Selects two to four steps. Each contains the number of the key and whether to append to it. */
+      /**
+       * Selects two to four steps. Each contains the number of the key and whether to append to it.
+       */
       private List<Integer> draw() {
         List<Integer> steps = new ArrayList<>();
         for (int i = (int) scheduler.pick(2, 4); i > 0; i--) {
@@ -426,15 +432,16 @@ class TxnSimulation {
         while (!at.equals(cluster.first.range().end())) {
           RegionDescriptor region = cluster.freshest(at);
           boolean[] done = {false};
-          var unused = wire.request(
+          Futures.onComplete(
+              wire.request(
                   at,
                   region.range(),
                   true,
                   Request.newBuilder()
                       .setScanLocks(ScanLocksRequest.newBuilder()
                           .setRange(Wire.range(region.range()))
-                          .setLimit(1000)))
-              .whenComplete((response, failure) -> {
+                          .setLimit(1000))),
+              (response, failure) -> {
                 assertThat(failure).isNull();
                 assertThat(response.hasScanLocks()).as("%s", response).isTrue();
                 response.getScanLocks().getLocksList().stream()

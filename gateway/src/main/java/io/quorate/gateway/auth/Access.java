@@ -28,8 +28,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the permissions of a gateway's callers by the current users and roles. Owned by the gateway. Thread-safe,
- * never blocks.
+ * Checks the permissions of a gateway's callers by the current users and roles. Owned by the
+ * gateway. Thread-safe, never blocks.
  */
 public final class Access {
   private static final Duration PLACEMENT_WAIT = Duration.ofSeconds(1);
@@ -37,7 +37,8 @@ public final class Access {
   private final QuorateClient client;
   private final boolean polled;
   /**
-   * Null if the gateway has no cluster key. It then cannot authenticate callers, and the stores restrict its requests.
+   * Null if the gateway has no cluster key. It then cannot authenticate callers, and the stores
+   * restrict its requests.
    */
   private final @Nullable AuthView view;
 
@@ -61,7 +62,10 @@ public final class Access {
     return rules.valid().map(CompletableFuture::completedFuture).orElseGet(rules::fresh);
   }
 
-  /** In a cluster that has never had a user or a role, a serializable range does not wait for a silent PD. */
+  /**
+   * In a cluster that has never had a user or a role, a serializable range does not wait for a
+   * silent PD.
+   */
   private CompletableFuture<PermissionChecker> withPermissions(AuthView rules, Message request) {
     CompletableFuture<PermissionChecker> current = withPermissions(rules);
     OracleState known = client.placement().oracle().newestKnown();
@@ -80,7 +84,9 @@ public final class Access {
             TimeUnit.MILLISECONDS);
   }
 
-  /** Applies a rule. The result is available immediately while the cached users and roles are valid. */
+  /**
+   * Applies a rule. The result is available immediately while the cached users and roles are valid.
+   */
   CompletableFuture<Optional<AuthError>> refusal(
       Function<PermissionChecker, Optional<AuthError>> rule) {
     AuthView rules = view;
@@ -89,7 +95,10 @@ public final class Access {
         : withPermissions(rules).thenApply(rule);
   }
 
-  /** Returns the check for the watches of the current call. It returns the error if the caller may not watch the keys. */
+  /**
+   * Returns the check for the watches of the current call. It returns the error if the caller may
+   * not watch the keys.
+   */
   public Function<KeyRange, CompletableFuture<Optional<AuthError>>> ofWatches() {
     StreamRights rights = AccessGate.currentRights();
     return keys -> refusal(permissions -> {
@@ -98,7 +107,10 @@ public final class Access {
     });
   }
 
-  /** Returns whether a stream may send what it has read so far. Only for a gateway that authenticates callers. */
+  /**
+   * Returns whether a stream may send what it has read so far. Only for a gateway that
+   * authenticates callers.
+   */
   CompletableFuture<Boolean> areKept(StreamRights rights) {
     return withPermissions(Objects.requireNonNull(view)).thenApply(rights::areKeptBy);
   }

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.StreamRights;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.LeaseGrpc;
@@ -23,9 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Passes a request to its service after a check of the caller's permissions. Two services are excluded: a watch stream
- * checks each watch itself, since a refusal does not end the stream, and PD checks the calls of the Auth service. A stream ends
- * when its caller loses a permission. Owned by a gateway. Thread-safe.
+ * Passes a request to its service after a check of the caller's permissions. Two services are
+ * excluded: a watch stream checks each watch itself, since a refusal does not end the stream, and
+ * PD checks the calls of the Auth service. A stream ends when its caller loses a permission. Owned
+ * by a gateway. Thread-safe.
  */
 public final class AccessGate implements ServerInterceptor {
   private static final Context.Key<StreamRights> RIGHTS = Context.key("quorate-stream-rights");
@@ -103,11 +105,13 @@ public final class AccessGate implements ServerInterceptor {
     private void withPermissions(Q message) {
       checking = true;
       CompletableFuture<Optional<AuthError>> refusal = access.refusal(rights, (Message) message);
-      var unused = refusal.whenComplete((found, failure) -> checked(
-          message,
-          failure == null
-              ? found.map(AuthError::status)
-              : Optional.of(EtcdErrors.of(failure).getStatus())));
+      Futures.onComplete(
+          refusal,
+          (found, failure) -> checked(
+              message,
+              failure == null
+                  ? found.map(AuthError::status)
+                  : Optional.of(EtcdErrors.of(failure).getStatus())));
     }
 
     private synchronized void checked(Q message, Optional<Status> refusal) {

@@ -55,8 +55,9 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * etcd's Auth service. It authenticates the caller and forwards the request to PD, which stores users and roles and
- * checks permissions. Owned by a gateway. Calls arrive on I/O threads and never block.
+ * etcd's Auth service. It authenticates the caller and forwards the request to PD, which stores
+ * users and roles and checks permissions. Owned by a gateway. Calls arrive on I/O threads and never
+ * block.
  */
 public final class AuthService extends AuthGrpc.AuthImplBase {
   private final QuorateClient client;
@@ -71,7 +72,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     this.access = access;
   }
 
-  /** Refuses callers whose user has changed or no longer exists. PD receives the name of all others. */
+  /**
+   * Refuses callers whose user has changed or no longer exists. PD receives the name of all others.
+   */
   private <A> void administer(
       StreamObserver<A> to,
       Consumer<AdministerRequest.Builder> call,
@@ -115,7 +118,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                     .build()));
   }
 
-  /** Without the cluster key this gateway ignores tokens, and would serve the user of a namespace in {@code default}. */
+  /**
+   * Without the cluster key this gateway ignores tokens, and would serve the user of a namespace in
+   * {@code default}.
+   */
   private String usable(String user, AuthClient.Token token) {
     if (access.isOpen() && user.contains("/")) {
       throw Status.FAILED_PRECONDITION

@@ -36,8 +36,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Maps requests of etcd's API to the permissions that they need (etcd server/etcdserver/apply/apply_auth.go). Unknown
- * requests need root. Pure.
+ * Maps requests of etcd's API to the permissions that they need (etcd
+ * server/etcdserver/apply/apply_auth.go). Unknown requests need root. Pure.
  */
 final class EtcdRules {
   private final CallerAccess access;
@@ -78,7 +78,8 @@ final class EtcdRules {
   }
 
   /**
-   * Checks the requests of locks and elections like their puts and reads. Returns an empty value for other requests.
+   * Checks the requests of locks and elections like their puts and reads. Returns an empty value
+   * for other requests.
    */
   private Optional<Optional<AuthError>> ofLines(Message request) {
     if (request instanceof LockRequest lock) {
@@ -104,7 +105,8 @@ final class EtcdRules {
   }
 
   /**
-   * A waiter reads all keys of the name and writes its own one. That key is only known if the request contains a lease.
+   * A waiter reads all keys of the name and writes its own one. That key is only known if the
+   * request contains a lease.
    */
   private Optional<AuthError> line(ByteString name, long lease) {
     KeyRange all = prefix(name);

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.auth.StreamRights;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayDeque;
@@ -15,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A stream that sends data only after a check of its caller's rights, by rules that were valid after the data was read. While a check
- * waits for PD, the stream is not ready, which bounds its queue as a slow client does. Thread-safe.
+ * A stream that sends data only after a check of its caller's rights, by rules that were valid
+ * after the data was read. While a check waits for PD, the stream is not ready, which bounds its
+ * queue as a slow client does. Thread-safe.
  */
 final class RecheckedStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final Supplier<CompletableFuture<Boolean>> check;
@@ -79,7 +81,7 @@ final class RecheckedStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
       release();
       return;
     }
-    var unused = permitted.whenComplete((result, failure) -> {
+    Futures.onComplete(permitted, (result, failure) -> {
       release();
       if (isReady()) {
         service.onReady();

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that one call of etcd's API uses: its request, the data that is read for its response, then the response until
- * it is written to the connection. Thread-safe.
+ * Memory that one call of etcd's API uses: its request, the data that is read for its response,
+ * then the response until it is written to the connection. Thread-safe.
  */
 public final class CallMemory implements AnswerMemory {
   private static final Context.Key<CallMemory> KEY = Context.key("quorate-call-memory");
@@ -102,7 +102,8 @@ public final class CallMemory implements AnswerMemory {
   }
 
   /**
-   * Waits for the memory of a request that does not fit now. Meanwhile the request counts as a large range.
+   * Waits for the memory of a request that does not fit now. Meanwhile the request counts as a
+   * large range.
    *
    * @return fails with {@link MemoryExhaustedException} after the timeout
    */
@@ -131,7 +132,10 @@ public final class CallMemory implements AnswerMemory {
     return responseMemory.reserve(page).thenCompose(granted -> keep(responseMemory, page));
   }
 
-  /** Reserves memory for a response that was read, if it is free now. Otherwise the caller must drop the response. */
+  /**
+   * Reserves memory for a response that was read, if it is free now. Otherwise the caller must drop
+   * the response.
+   */
   public synchronized boolean tryHold(long bytes) {
     if (over || bytes <= Math.max(PASSING_BYTES, Math.max(reserved, large))) {
       return true;
@@ -153,7 +157,8 @@ public final class CallMemory implements AnswerMemory {
   /**
    * Releases the memory of a dropped response, and waits for this much until the call ends.
    *
-   * @return fails with {@link MemoryExhaustedException} if the memory can never be granted, or too many calls wait
+   * @return fails with {@link MemoryExhaustedException} if the memory can never be granted, or too
+   *     many calls wait
    */
   public CompletableFuture<Void> await(long bytes) {
     reset();
@@ -205,7 +210,8 @@ public final class CallMemory implements AnswerMemory {
   }
 
   /**
-   * Returns the same memory with a lower limit, for a response that can be built as a {@link LargeMessage} instead.
+   * Returns the same memory with a lower limit, for a response that can be built as a
+   * {@link LargeMessage} instead.
    */
   public AnswerMemory ofSmallResponse() {
     long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
@@ -248,7 +254,10 @@ public final class CallMemory implements AnswerMemory {
     large += bytes;
   }
 
-  /** A result must fit into what the call has reserved. Without a reservation it is dropped if it finds no memory. */
+  /**
+   * A result must fit into what the call has reserved. Without a reservation it is dropped if it
+   * finds no memory.
+   */
   @Override
   public synchronized long maxResultBytes() {
     long held = Math.max(reserved, large);
@@ -278,8 +287,8 @@ public final class CallMemory implements AnswerMemory {
   }
 
   /**
-   * Counts only the bytes of the finished response from now on. It is sent even if the pool is exhausted, since it may
-   * report a write.
+   * Counts only the bytes of the finished response from now on. It is sent even if the pool is
+   * exhausted, since it may report a write.
    */
   synchronized void send(long bytes) {
     if (!over) {

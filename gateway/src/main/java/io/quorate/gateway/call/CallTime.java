@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Returns the remaining time of the current call. Must be called on the thread on which the call arrived. Stateless.
+ * Returns the remaining time of the current call. Must be called on the thread on which the call
+ * arrived. Stateless.
  */
 public final class CallTime {
   /** Used when the deadline passes while the request is read. The SDK then responds immediately. */
@@ -18,8 +19,9 @@ public final class CallTime {
   private CallTime() {}
 
   /**
-   * Like {@link #left}, for a write. Without a deadline, one that returns previous values gets longer than the SDK's timeout: large values
-   * wait for memory after the write, and a timeout would lose them.
+   * Like {@link #left}, for a write. Without a deadline, one that returns previous values gets
+   * longer than the SDK's timeout: large values wait for memory after the write, and a timeout
+   * would lose them.
    */
   public static Optional<Duration> ofWrite(boolean returnsPrevious) {
     return returnsPrevious ? left().or(() -> Optional.of(PREVIOUS_VALUES_TIMEOUT)) : left();

@@ -9,8 +9,8 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that can be ended independently of its service. Later messages of the service are dropped. Owned by the object
- * that can end it. Thread-safe.
+ * A call that can be ended independently of its service. Later messages of the service are dropped.
+ * Owned by the object that can end it. Thread-safe.
  */
 final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   @GuardedBy("this")

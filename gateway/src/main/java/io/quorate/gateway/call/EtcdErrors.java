@@ -15,8 +15,8 @@ import io.quorate.proto.RefusalCode;
 import java.util.Optional;
 
 /**
- * Converts errors to etcd's messages, which its clients compare literally (etcd api/v3rpc/rpctypes/error.go).
- * Stateless.
+ * Converts errors to etcd's messages, which its clients compare literally (etcd
+ * api/v3rpc/rpctypes/error.go). Stateless.
  */
 public final class EtcdErrors {
   public static final Status KEY_NOT_PROVIDED = invalid("etcdserver: key is not provided");
@@ -64,7 +64,10 @@ public final class EtcdErrors {
     return String.valueOf(of(failure).getStatus().getDescription());
   }
 
-  /** Returns whether the client should connect again: the process stops, or a restore may have replaced the namespace. */
+  /**
+   * Returns whether the client should connect again: the process stops, or a restore may have
+   * replaced the namespace.
+   */
   public static boolean isStop(Throwable cause) {
     return cause instanceof ClientClosedException
         || String.valueOf(cause.getMessage()).contains(AuthError.NAMESPACE_NOT_FOUND.text());

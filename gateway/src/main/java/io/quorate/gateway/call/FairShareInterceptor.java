@@ -22,8 +22,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the calls that read or write keys, or grant leases, in their client's turn. All other calls pass. Owned by a
- * gateway. Thread-safe.
+ * Starts the calls that read or write keys, or grant leases, in their client's turn. All other
+ * calls pass. Owned by a gateway. Thread-safe.
  */
 public final class FairShareInterceptor implements ServerInterceptor {
   private static final Set<String> METHODS = Set.of(
@@ -37,7 +37,9 @@ public final class FairShareInterceptor implements ServerInterceptor {
   private final Tenants tenants;
   private final Executor starts;
 
-  /** @param starts starts calls that have waited: the thread that makes room is inside another call */
+  /**
+   * @param starts starts calls that have waited: the thread that makes room is inside another call
+   */
   public FairShareInterceptor(FairGate gate, Tenants tenants, Executor starts) {
     this.gate = gate;
     this.tenants = tenants;

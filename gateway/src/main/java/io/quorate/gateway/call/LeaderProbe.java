@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.route.UnreachableLeaders;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.etcd.LeaseGrpc;
 import io.quorate.proto.etcd.WatchGrpc;
@@ -19,10 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Implements the {@code hasleader} header of etcd's clients. Without a leader, calls with it are refused and their
- * streams are ended (etcd server/etcdserver/api/v3rpc/interceptor.go). The relevant leader is PD's, since hardly a request
- * works without it. Watches also end while the leader of a region cannot be reached from here. Owned by a gateway. Its own thread sends
- * the probes: often while such streams are open or a connection fails, and otherwise every two seconds.
+ * Implements the {@code hasleader} header of etcd's clients. Without a leader, calls with it are
+ * refused and their streams are ended (etcd server/etcdserver/api/v3rpc/interceptor.go). The
+ * relevant leader is PD's, since hardly a request works without it. Watches also end while the
+ * leader of a region cannot be reached from here. Owned by a gateway. Its own thread sends the
+ * probes: often while such streams are open or a connection fails, and otherwise every two seconds.
  */
 public final class LeaderProbe implements ServerInterceptor, AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
@@ -70,12 +72,15 @@ public final class LeaderProbe implements ServerInterceptor, AutoCloseable {
     thread
         .task("poll of PD", () -> {
           inline.loadRoutes();
-          var unused = client.placement().oracle().current();
+          Futures.ignore(client.placement().oracle().current());
         })
         .every(EVERY.multipliedBy(4));
   }
 
-  /** Describes in one line the stores whose keys this process cannot serve, although others can; empty if there are none. */
+  /**
+   * Describes in one line the stores whose keys this process cannot serve, although others can;
+   * empty if there are none.
+   */
   public String unreachable() {
     List<Long> stores = unreachable;
     return stores.isEmpty()
@@ -115,10 +120,10 @@ public final class LeaderProbe implements ServerInterceptor, AutoCloseable {
       lastReceivedNanos = System.nanoTime();
       return;
     }
-    var unused = client.placement().oracle().current().thenAccept(now -> {
+    Futures.ignore(client.placement().oracle().current().thenAccept(now -> {
       lastReceivedNanos = System.nanoTime();
       lost = false;
-    });
+    }));
     long since = lastReceivedNanos;
     long silence = System.nanoTime() - since;
     // A broken link must be ruled out first. The connection itself may notice it only later.

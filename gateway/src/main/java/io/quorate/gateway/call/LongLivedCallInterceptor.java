@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks streams and calls that wait in a queue, and ends them with UNAVAILABLE when the process stops. etcd's clients
- * then continue at another endpoint. gRPC itself would send CANCELLED, after which they give up. Owned by a gateway.
- * Thread-safe.
+ * Tracks streams and calls that wait in a queue, and ends them with UNAVAILABLE when the process
+ * stops. etcd's clients then continue at another endpoint. gRPC itself would send CANCELLED, after
+ * which they give up. Owned by a gateway. Thread-safe.
  */
 public final class LongLivedCallInterceptor implements ServerInterceptor {
   private final Set<EndableCall<?, ?>> calls = ConcurrentHashMap.newKeySet();

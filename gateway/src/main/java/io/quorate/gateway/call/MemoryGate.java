@@ -10,13 +10,15 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.RequestMemory;
+import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory of unary calls, and refuses requests that do not fit. Streams are limited by their flow
- * control. Owned by a gateway. Thread-safe.
+ * Accounts for the memory of unary calls, and refuses requests that do not fit. Streams are limited
+ * by their flow control. Owned by a gateway. Thread-safe.
  */
 public final class MemoryGate implements ServerInterceptor {
   private final RequestMemory memory;
@@ -45,7 +47,10 @@ public final class MemoryGate implements ServerInterceptor {
     return new Counted<>(call, held, Contexts.interceptCall(context, counted, headers, next));
   }
 
-  /** Receives the events of one call. A request that waits for memory is delivered later, by another thread. */
+  /**
+   * Receives the events of one call. A request that waits for memory is delivered later, by another
+   * thread.
+   */
   private static final class Counted<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
     private final CallMemory held;
@@ -73,8 +78,10 @@ public final class MemoryGate implements ServerInterceptor {
       waiting = true;
       // Use another thread than the one that released the memory, since that one may be inside
       // another call.
-      var unused = held.awaitRequest(bytes)
-          .whenCompleteAsync((granted, failure) -> deliver(message, failure));
+      Futures.onComplete(
+          held.awaitRequest(bytes),
+          ForkJoinPool.commonPool(),
+          (granted, failure) -> deliver(message, failure));
     }
 
     private synchronized void deliver(Q message, @Nullable Throwable failure) {

@@ -6,7 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Creates the headers of etcd responses. Owned by a gateway. Thread-safe.
- * <p>{@code raft_term} is the term of PD's leader: it is the same for all keys, only increases, and is above zero.
+ *
+ * <p>{@code raft_term} is the term of PD's leader: it is the same for all keys, only increases, and
+ * is above zero.
  */
 public final class ResponseHeaders {
   private final PlacementClient placement;
@@ -27,7 +29,10 @@ public final class ResponseHeaders {
     return member;
   }
 
-  /** Returns a header without a request to PD. Its revision is at least that of every earlier header. */
+  /**
+   * Returns a header without a request to PD. Its revision is at least that of every earlier
+   * header.
+   */
   public ResponseHeader atNewestKnown() {
     return at(Math.max(newest.get(), placement.oracle().newestKnown().revision()));
   }

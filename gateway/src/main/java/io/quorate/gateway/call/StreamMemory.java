@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory of a stream that reads a range page by page. It reserves the size of one page until the stream ends.
- * Thread-safe.
+ * Memory of a stream that reads a range page by page. It reserves the size of one page until the
+ * stream ends. Thread-safe.
  */
 public final class StreamMemory {
   /** One page as it was read, and once more as it is sent. */
@@ -44,8 +44,8 @@ public final class StreamMemory {
   }
 
   /**
-   * Starts a timeout after a page was passed to the transport. The client must read the page in time if other calls
-   * need memory.
+   * Starts a timeout after a page was passed to the transport. The client must read the page in
+   * time if other calls need memory.
    */
   public synchronized void sent() {
     if (unread != null) {

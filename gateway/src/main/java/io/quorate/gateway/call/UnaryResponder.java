@@ -1,11 +1,13 @@
 package io.quorate.gateway.call;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Ends a call with its response, or with etcd's error. Stateless. The response is sent on the SDK's callback threads.
+ * Ends a call with its response, or with etcd's error. Stateless. The response is sent on the SDK's
+ * callback threads.
  */
 public final class UnaryResponder {
   private UnaryResponder() {}
@@ -23,7 +25,7 @@ public final class UnaryResponder {
       to.onError(EtcdErrors.of(refused));
       return;
     }
-    var unused = response.whenComplete((value, failure) -> {
+    Futures.onComplete(response, (value, failure) -> {
       if (failure == null) {
         to.onNext(value);
         to.onCompleted();

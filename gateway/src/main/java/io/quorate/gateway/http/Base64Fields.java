@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the base64 text of {@code bytes} fields in JSON requests as etcd does: the standard alphabet, with padding.
- * {@code JsonFormat} also accepts other forms, and would read a key that etcd refuses as a different key. Stateless.
+ * Checks the base64 text of {@code bytes} fields in JSON requests as etcd does: the standard
+ * alphabet, with padding. {@code JsonFormat} also accepts other forms, and would read a key that
+ * etcd refuses as a different key. Stateless.
  */
 final class Base64Fields {
   private static final int GROUP = 4;
@@ -68,8 +69,8 @@ final class Base64Fields {
   }
 
   /**
-   * Returns the position of the first invalid byte, counted as in Go; negative if the text is valid. Line ends are
-   * ignored.
+   * Returns the position of the first invalid byte, counted as in Go; negative if the text is
+   * valid. Line ends are ignored.
    */
   static int firstIllegal(String text) {
     int inGroup = 0;

@@ -3,7 +3,8 @@ package io.quorate.gateway.http;
 import io.quorate.memory.RequestMemory;
 
 /**
- * Limits of the body of a JSON request. They protect the memory of the parser; the cluster's request limits apply afterwards.
+ * Limits of the body of a JSON request. They protect the memory of the parser; the cluster's
+ * request limits apply afterwards.
  *
  * @param values each needs much more memory than its text
  */

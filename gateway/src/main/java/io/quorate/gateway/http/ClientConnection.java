@@ -10,8 +10,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
 /**
- * Lets a service close the connection of a call. gRPC can end a call whose client does not read, but keeps its response
- * in memory until the connection is closed. Stateless.
+ * Lets a service close the connection of a call. gRPC can end a call whose client does not read,
+ * but keeps its response in memory until the connection is closed. Stateless.
  */
 public final class ClientConnection {
   static final Attributes.Key<Runnable> CLOSE = Attributes.Key.create("quorate-close-connection");
@@ -23,14 +23,17 @@ public final class ClientConnection {
 
   private ClientConnection() {}
 
-  /** Returns the address of the client whose call the current thread serves; empty for an in-process call. */
+  /**
+   * Returns the address of the client whose call the current thread serves; empty for an in-process
+   * call.
+   */
   public static String address() {
     return ADDRESS.get();
   }
 
   /**
-   * Returns a task that closes the connection of the call that the current thread serves. It does nothing for an
-   * in-process call.
+   * Returns a task that closes the connection of the call that the current thread serves. It does
+   * nothing for an in-process call.
    */
   public static Runnable closer() {
     return CURRENT.get();

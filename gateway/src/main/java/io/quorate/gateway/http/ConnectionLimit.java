@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.quorate.client.transport.ChannelFutures;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -52,7 +53,10 @@ final class ConnectionLimit {
     return new ConnectionLimit(total / 2, this);
   }
 
-  /** Allows a third of the file descriptors. Table files take up to half, and logs and peers need the rest. Allows half of the heap. */
+  /**
+   * Allows a third of the file descriptors. Table files take up to half, and logs and peers need
+   * the rest. Allows half of the heap.
+   */
   private static ConnectionLimit ofProcess() {
     long descriptors =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
@@ -70,7 +74,7 @@ final class ConnectionLimit {
     if (!tryOpen(address)) {
       return false;
     }
-    var unused = connection.closeFuture().addListener(done -> closed(address));
+    ChannelFutures.ignore(connection.closeFuture().addListener(done -> closed(address)));
     return true;
   }
 

@@ -5,10 +5,11 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.quorate.client.transport.ChannelFutures;
 
 /**
- * Adds etcd's CORS headers to every response, so that web pages of any origin can call the API. Owned by its connection
- * and runs on its event loop.
+ * Adds etcd's CORS headers to every response, so that web pages of any origin can call the API.
+ * Owned by its connection and runs on its event loop.
  */
 final class CorsHeaders extends ChannelOutboundHandlerAdapter {
   @Override
@@ -20,6 +21,6 @@ final class CorsHeaders extends ChannelOutboundHandlerAdapter {
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE")
           .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization");
     }
-    var unused = ctx.write(message, promise);
+    ChannelFutures.ignore(ctx.write(message, promise));
   }
 }

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.model.PlacementTraffic;
 import java.util.List;
@@ -20,8 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the event loop of an HTTP/2 connection by the client's first SETTINGS frame, then replaces itself by gRPC's handler. That
- * handler keeps references to its loop, so the connection cannot move later. Owned by its connection and runs on its event loop.
+ * Chooses the event loop of an HTTP/2 connection by the client's first SETTINGS frame, then
+ * replaces itself by gRPC's handler. That handler keeps references to its loop, so the connection
+ * cannot move later. Owned by its connection and runs on its event loop.
  */
 final class EventLoopSelector extends ByteToMessageDecoder {
   /** RFC 9113, 3.4. */
@@ -109,19 +111,19 @@ final class EventLoopSelector extends ByteToMessageDecoder {
 
   private void move(ChannelHandlerContext ctx, EventLoop target) {
     Channel connection = ctx.channel();
-    var unused = connection.deregister().addListener(left -> {
+    ChannelFutures.ignore(connection.deregister().addListener(left -> {
       if (!connection.isOpen()) {
         return;
       }
-      var unusedRegistration = target.register(connection).addListener(arrived -> {
+      ChannelFutures.ignore(target.register(connection).addListener(arrived -> {
         if (arrived.isSuccess()) {
           // A new task, so that the registration has passed the pipeline.
           target.execute(() -> serve(ctx));
         } else {
           ProtocolDetector.closeNow(connection);
         }
-      });
-    });
+      }));
+    }));
   }
 
   /** The bytes received so far are passed to gRPC's handler when this one is removed. */

@@ -23,14 +23,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.HttpConversionUtil;
+import io.quorate.client.transport.ChannelFutures;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.Map;
 
 /**
- * One HTTP/2 stream as a channel that carries a single request and its response in HTTP/1.1's message objects. Netty's
- * own stream channels need a connection handler that gRPC does not use. Owned by its {@link Http2Router} and confined
- * to the connection's event loop.
+ * One HTTP/2 stream as a channel that carries a single request and its response in HTTP/1.1's
+ * message objects. Netty's own stream channels need a connection handler that gRPC does not use.
+ * Owned by its {@link Http2Router} and confined to the connection's event loop.
  */
 final class Http2RequestChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(/* hasDisconnect= */ false);
@@ -79,15 +80,18 @@ final class Http2RequestChannel extends AbstractChannel {
         .fireChannelRead(last ? new DefaultLastHttpContent(data) : new DefaultHttpContent(data));
   }
 
-  /** Writes one message at a time. It stays in the buffer until it is sent, so writability follows flow control. */
+  /**
+   * Writes one message at a time. It stays in the buffer until it is sent, so writability follows
+   * flow control.
+   */
   @Override
   protected void doWrite(ChannelOutboundBuffer buffer) {
     if (writing) {
       return;
     }
     writing = true;
-    var unused = send(buffer.current())
-        .addListener(sent -> eventLoop().execute(() -> sent(buffer, sent.isSuccess())));
+    ChannelFutures.ignore(send(buffer.current())
+        .addListener(sent -> eventLoop().execute(() -> sent(buffer, sent.isSuccess()))));
   }
 
   private ChannelFuture send(Object message) {
@@ -112,7 +116,7 @@ final class Http2RequestChannel extends AbstractChannel {
       unsafe().flush();
     }
     if (!success || (responded && !writing)) {
-      var unused = close();
+      ChannelFutures.ignore(close());
     }
   }
 
@@ -142,7 +146,8 @@ final class Http2RequestChannel extends AbstractChannel {
     return new AbstractUnsafe() {
       @Override
       public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
-        var unused = promise.setFailure(new IOException("an HTTP/2 stream cannot be connected"));
+        ChannelFutures.ignore(
+            promise.setFailure(new IOException("an HTTP/2 stream cannot be connected")));
       }
     };
   }

@@ -16,7 +16,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecor
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.client.transport.PortTls;
+import io.quorate.concurrent.Futures;
 import java.nio.channels.ClosedChannelException;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,9 +28,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the streams of one HTTP/2 connection by their content type: gRPC's calls go to gRPC, and other requests to
- * the handlers that also serve HTTP/1.1. Lets services write frames of a call themselves. Owned by its connection and
- * confined to its event loop.
+ * Divides the streams of one HTTP/2 connection by their content type: gRPC's calls go to gRPC, and
+ * other requests to the handlers that also serve HTTP/1.1. Lets services write frames of a call
+ * themselves. Owned by its connection and confined to its event loop.
  */
 final class Http2Router extends Http2FrameListenerDecorator {
   static final Attributes.Key<Http2Router> KEY = Attributes.Key.create("quorate-http2");
@@ -41,7 +43,10 @@ final class Http2Router extends Http2FrameListenerDecorator {
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
   private static final String OWN_SERVICES = "/quorate.";
 
-  /** Maximum number of open requests that are not gRPC. Further ones are refused, and their clients retry. */
+  /**
+   * Maximum number of open requests that are not gRPC. Further ones are refused, and their clients
+   * retry.
+   */
   private static final int REQUESTS_MAX = 1024;
 
   private final Http2ConnectionHandler grpc;
@@ -83,7 +88,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
         if (request != null) {
           router.requests.remove(stream.id());
           connection.eventLoop().execute(() -> {
-            var unused = request.close();
+            ChannelFutures.ignore(request.close());
           });
         }
       }
@@ -127,7 +132,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
       Http2RequestChannel request = new Http2RequestChannel(this, stream);
       requests.put(stream, request);
       serveHttp.accept(request);
-      var unused = connection.eventLoop().register(request);
+      ChannelFutures.ignore(connection.eventLoop().register(request));
       request.receive(headers, last);
     }
   }
@@ -159,8 +164,9 @@ final class Http2Router extends Http2FrameListenerDecorator {
   }
 
   /**
-   * Runs a task on the event loop when gRPC has written the headers that it has queued for a stream, or when the
-   * stream has ended. gRPC has no callback for this, and usually needs one turn of the loop. Thread-safe.
+   * Runs a task on the event loop when gRPC has written the headers that it has queued for a
+   * stream, or when the stream has ended. gRPC has no callback for this, and usually needs one turn
+   * of the loop. Thread-safe.
    */
   void afterHeaders(int stream, Runnable task) {
     connection.eventLoop().execute(() -> {
@@ -168,9 +174,8 @@ final class Http2Router extends Http2FrameListenerDecorator {
       if (open == null || open.isHeadersSent()) {
         task.run();
       } else {
-        var unused = connection
-            .eventLoop()
-            .schedule(() -> afterHeaders(stream, task), 1, TimeUnit.MILLISECONDS);
+        Futures.schedule(
+            connection.eventLoop(), () -> afterHeaders(stream, task), 1, TimeUnit.MILLISECONDS);
       }
     });
   }
@@ -194,7 +199,8 @@ final class Http2Router extends Http2FrameListenerDecorator {
 
   /** Ends a stream, unless it has ended. */
   void reset(int stream, Http2Error why) {
-    var unused = write(stream, ctx -> grpc.resetStream(ctx, stream, why.code(), ctx.newPromise()));
+    ChannelFutures.ignore(
+        write(stream, ctx -> grpc.resetStream(ctx, stream, why.code(), ctx.newPromise())));
   }
 
   private ChannelFuture write(int stream, Function<ChannelHandlerContext, ChannelFuture> frame) {

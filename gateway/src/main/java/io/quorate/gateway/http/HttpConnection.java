@@ -17,6 +17,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
+import io.quorate.client.transport.ChannelFutures;
+import io.quorate.concurrent.Futures;
 import io.quorate.memory.RequestMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -26,8 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 connection, or one stream of HTTP/2. It processes its requests one after the other: those under {@code /v3} by etcd's services,
- * the others as pages. Owned by its connection and confined to its event loop.
+ * One HTTP/1.1 connection, or one stream of HTTP/2. It processes its requests one after the other:
+ * those under {@code /v3} by etcd's services, the others as pages. Owned by its connection and
+ * confined to its event loop.
  */
 public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Maximum number of pipelined requests. Beyond it the connection is closed. */
@@ -76,7 +79,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
     if (request.decoderResult().isFailure() || waiting.size() >= PIPELINED_MAX) {
-      var unused = ctx.close();
+      ChannelFutures.ignore(ctx.close());
       return;
     }
     waiting.add(new Waiting(
@@ -134,8 +137,9 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
           HttpErrors.body(Status.NOT_FOUND.withDescription("Not Found")).toString());
       return;
     }
-    var unused = page.get()
-        .whenComplete((found, failure) -> ctx.executor().execute(() -> {
+    Futures.onComplete(
+        page.get(),
+        (found, failure) -> ctx.executor().execute(() -> {
           if (failure == null) {
             respond(ctx, HttpResponseStatus.valueOf(found.status()), found.type(), found.body());
           } else {
@@ -156,7 +160,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
     response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
-    var unused = ctx.writeAndFlush(response);
+    ChannelFutures.ignore(ctx.writeAndFlush(response));
     done(ctx);
   }
 
@@ -173,11 +177,14 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     }
   }
 
-  /** Closes an idle connection. A connection with a running call, such as a watch without events, stays open. */
+  /**
+   * Closes an idle connection. A connection with a running call, such as a watch without events,
+   * stays open.
+   */
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof IdleStateEvent && !busy) {
-      var unused = ctx.close();
+      ChannelFutures.ignore(ctx.close());
     } else {
       ctx.fireUserEventTriggered(event);
     }
@@ -195,6 +202,6 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    var unused = ctx.close();
+    ChannelFutures.ignore(ctx.close());
   }
 }

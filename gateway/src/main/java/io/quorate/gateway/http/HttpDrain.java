@@ -11,37 +11,45 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpStatusClass;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.quorate.client.transport.ChannelFutures;
+import io.quorate.concurrent.Futures;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes an HTTP/1.1 connection gracefully when its port stops: a request that is running, or that arrives shortly
- * afterwards, is answered with {@code Connection: close}. Owned by its connection and runs on its event loop.
+ * Closes an HTTP/1.1 connection gracefully when its port stops: a request that is running, or that
+ * arrives shortly afterwards, is answered with {@code Connection: close}. Owned by its connection
+ * and runs on its event loop.
  */
 final class HttpDrain extends ChannelDuplexHandler {
-  /** A client that is about to use its idle connection could not tell whether its request was executed. */
+  /**
+   * A client that is about to use its idle connection could not tell whether its request was
+   * executed.
+   */
   private static final long LINGER_MILLIS = 500;
 
   private int pendingRequests;
   private boolean draining;
   private boolean lingered;
 
-  /** Returns the handler for the end of the pipeline, where gRPC closes the connections of a port. When the time for a
-   * graceful stop is over, gRPC's own handler before it closes the connection. */
+  /**
+   * Returns the handler for the end of the pipeline, where gRPC closes the connections of a port.
+   * When the time for a graceful stop is over, gRPC's own handler before it closes the connection.
+   */
   ChannelHandler trigger() {
     return new ChannelOutboundHandlerAdapter() {
       @Override
       public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         draining = true;
-        var unusedListener =
-            ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
-        var unusedTimer = ctx.executor()
-            .schedule(
-                () -> {
-                  lingered = true;
-                  closeIfIdle(ctx);
-                },
-                LINGER_MILLIS,
-                TimeUnit.MILLISECONDS);
+        ChannelFutures.ignore(
+            ctx.channel().closeFuture().addListener(closed -> promise.trySuccess()));
+        Futures.schedule(
+            ctx.executor(),
+            () -> {
+              lingered = true;
+              closeIfIdle(ctx);
+            },
+            LINGER_MILLIS,
+            TimeUnit.MILLISECONDS);
       }
     };
   }
@@ -61,16 +69,16 @@ final class HttpDrain extends ChannelDuplexHandler {
     }
     ChannelFuture written = ctx.write(message, promise.unvoid());
     if (message instanceof LastHttpContent && !informs) {
-      var unused = written.addListener(done -> {
+      ChannelFutures.ignore(written.addListener(done -> {
         pendingRequests--;
         closeIfIdle(ctx);
-      });
+      }));
     }
   }
 
   private void closeIfIdle(ChannelHandlerContext ctx) {
     if (lingered && pendingRequests == 0) {
-      var unused = ctx.close();
+      ChannelFutures.ignore(ctx.close());
     }
   }
 }

@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * Converts a gRPC status to HTTP (grpc-gateway runtime/errors.go, with the error body as etcd configures it).
- * Stateless.
+ * Converts a gRPC status to HTTP (grpc-gateway runtime/errors.go, with the error body as etcd
+ * configures it). Stateless.
  */
 final class HttpErrors {
   private static final int CLIENT_CLOSED_REQUEST = 499;

@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpStatusClass;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
@@ -23,8 +24,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory of the bodies of one HTTP connection: requests from their first byte until the response,
- * responses until they are written. Owned by its connection and runs on its event loop.
+ * Accounts for the memory of the bodies of one HTTP connection: requests from their first byte
+ * until the response, responses until they are written. Owned by its connection and runs on its
+ * event loop.
  */
 final class HttpMemoryHandler extends ChannelDuplexHandler {
   private final RequestMemory memory;
@@ -72,7 +74,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpErrors.status(why), body);
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
     response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
-    var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    ChannelFutures.ignore(ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE));
   }
 
   @Override
@@ -82,14 +84,14 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
       int bytes = content.content().readableBytes();
       responseMemory.add(bytes);
       written = promise.unvoid();
-      var unused = written.addListener(done -> responseMemory.release(bytes));
+      ChannelFutures.ignore(written.addListener(done -> responseMemory.release(bytes)));
     }
     boolean informs = message instanceof HttpResponse response
         && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
     if (message instanceof LastHttpContent && !informs && !pendingRequests.isEmpty()) {
       requests.release(pendingRequests.remove());
     }
-    var unused = ctx.write(message, written);
+    ChannelFutures.ignore(ctx.write(message, written));
   }
 
   @Override
@@ -104,7 +106,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
           memory.maxWait(),
           () -> responseMemory.isContended() || memory.pool(Part.RANGES).isContended(),
           () -> {
-            var unused = ctx.close();
+            ChannelFutures.ignore(ctx.close());
           });
     }
     ctx.fireChannelWritabilityChanged();

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves GET requests other than etcd's methods: version, health, metrics. Thread-safe, never blocks. */
+/**
+ * Serves GET requests other than etcd's methods: version, health, metrics. Thread-safe, never
+ * blocks.
+ */
 @FunctionalInterface
 public interface HttpPages {
   /**

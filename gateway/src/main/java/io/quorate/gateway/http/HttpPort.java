@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Serves plain HTTP requests on a gRPC port, as etcd's clients expect. The first bytes of a connection show its
- * version of HTTP. The server must disable its handshake timeout, which would end all HTTP/1.1 connections. Stateless.
+ * Serves plain HTTP requests on a gRPC port, as etcd's clients expect. The first bytes of a
+ * connection show its version of HTTP. The server must disable its handshake timeout, which would
+ * end all HTTP/1.1 connections. Stateless.
  */
 public final class HttpPort {
   /** Protocols that are offered by ALPN. If the client selects none, its first bytes decide. */
@@ -36,7 +37,8 @@ public final class HttpPort {
   /**
    * Returns the credentials of a port.
    *
-   * @param http creates the last handler of an HTTP connection; called on the connection's event loop
+   * @param http creates the last handler of an HTTP connection; called on the connection's event
+   *     loop
    * @throws IllegalArgumentException if a TLS file cannot be read or used
    */
   public static ServerCredentials of(
@@ -44,7 +46,10 @@ public final class HttpPort {
     return of(tls, Protocols.ALL, http, ConnectionLimit.OF_PROCESS, UnaryOperator.identity());
   }
 
-  /** @param beforeGrpc returns the first handler of an HTTP/2 connection, which must install the given one */
+  /**
+   * @param beforeGrpc returns the first handler of an HTTP/2 connection, which must install the
+   *     given one
+   */
   static ServerCredentials of(
       Optional<ListenerTls> tls,
       Protocols protocols,
@@ -57,7 +62,10 @@ public final class HttpPort {
         new Negotiator(context, protocols, http, limit, beforeGrpc));
   }
 
-  /** Like {@link #of(Optional, Supplier)} for the port of a namespace, whose addresses together may have half of the connections. */
+  /**
+   * Like {@link #of(Optional, Supplier)} for the port of a namespace, whose addresses together may
+   * have half of the connections.
+   */
   public static BiFunction<Optional<ListenerTls>, Protocols, ServerCredentials> ofNamespace(
       Supplier<? extends ChannelHandler> http) {
     ConnectionLimit share = ConnectionLimit.OF_PROCESS.share();

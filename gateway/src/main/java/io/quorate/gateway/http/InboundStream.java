@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.quorate.concurrent.Futures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.State;
@@ -16,14 +17,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the bytes of one call to gRPC, which holds each message until it is complete. A large message passes when its memory is reserved, and
- * waits in the spool until then (decision 53). Owned by an {@link InboundStreams}, and confined to the connection's event loop.
+ * Passes the bytes of one call to gRPC, which holds each message until it is complete. A large
+ * message passes when its memory is reserved, and waits in the spool until then (decision 53).
+ * Owned by an {@link InboundStreams}, and confined to the connection's event loop.
  */
 final class InboundStream {
   /** One byte for the compression, and four for the length. */
   private static final int PREFIX_BYTES = 5;
 
-  /** Size up to which a message needs no reservation, so that large messages do not delay small ones. */
+  /**
+   * Size up to which a message needs no reservation, so that large messages do not delay small
+   * ones.
+   */
   private static final int SMALL_BYTES = 4 << 10;
 
   private static final Duration MAX_WAIT = Duration.ofMinutes(1);
@@ -52,7 +57,10 @@ final class InboundStream {
 
   private int prefixRead;
 
-  /** Bytes of the current message that gRPC has not received; while the prefix is read, its value so far. */
+  /**
+   * Bytes of the current message that gRPC has not received; while the prefix is read, its value so
+   * far.
+   */
   private long remaining;
 
   /** Whether the body of the current message may pass. */
@@ -147,7 +155,10 @@ final class InboundStream {
     return false;
   }
 
-  /** A call's last message keeps its memory while it is served, so that further ones wait in the spool and not on the heap. */
+  /**
+   * A call's last message keeps its memory while it is served, so that further ones wait in the
+   * spool and not on the heap.
+   */
   private void endMessage(boolean last) {
     prefixRead = 0;
     stopTimeout();
@@ -166,13 +177,15 @@ final class InboundStream {
     }
     if (prefixRead < PREFIX_BYTES || admitted) {
       busy = true;
-      var unused = queue.peek().whenCompleteAsync((bytes, failure) -> onRead(queue, bytes), loop);
+      Futures.onComplete(queue.peek(), loop, (bytes, failure) -> onRead(queue, bytes));
     } else if (queue.size() >= remaining || ended) {
       busy = true;
       stopTimeout();
       Reservation next = new Reservation(spooled);
-      var unused = next.await(Math.min(remaining, spooled.limit()), MAX_WAIT)
-          .whenCompleteAsync((granted, failure) -> onReserved(next, failure == null), loop);
+      Futures.onComplete(
+          next.await(Math.min(remaining, spooled.limit()), MAX_WAIT),
+          loop,
+          (granted, failure) -> onReserved(next, failure == null));
     }
   }
 

@@ -10,11 +10,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.State;
 
-/** Puts an {@link InboundStream} between the DATA frames of each call and gRPC. Owned by its connection and confined to its event loop. */
+/**
+ * Puts an {@link InboundStream} between the DATA frames of each call and gRPC. Owned by its
+ * connection and confined to its event loop.
+ */
 final class InboundStreams extends Http2FrameListenerDecorator {
   /** Four times the largest request. gRPC refuses longer messages by their prefix. */
   private static final int MAX_WINDOW_BYTES = 4 * RequestMemory.MAX_REQUEST_BYTES;
@@ -111,8 +115,8 @@ final class InboundStreams extends Http2FrameListenerDecorator {
       } catch (Http2Exception e) {
         fail(e);
       }
-      var unused =
-          grpc.resetStream(ctx, stream.id(), Http2Error.ENHANCE_YOUR_CALM.code(), ctx.newPromise());
+      ChannelFutures.ignore(grpc.resetStream(
+          ctx, stream.id(), Http2Error.ENHANCE_YOUR_CALM.code(), ctx.newPromise()));
       grpc.flush(ctx);
     }
 

@@ -27,6 +27,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.quorate.client.transport.ChannelFutures;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.MessagePart;
 import io.quorate.memory.MemoryPool;
@@ -38,9 +40,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One method call by JSON, with grpc-gateway's format as in etcd. Field names are those of the .proto files, bytes are
- * base64, 64-bit numbers are strings, and fields with default values are omitted. A stream consists of lines {@code
- * {"result": …}}. Owned by its {@link HttpConnection} and runs on its event loop.
+ * One method call by JSON, with grpc-gateway's format as in etcd. Field names are those of the
+ * .proto files, bytes are base64, 64-bit numbers are strings, and fields with default values are
+ * omitted. A stream consists of lines {@code {"result": …}}. Owned by its {@link HttpConnection}
+ * and runs on its event loop.
  */
 final class JsonCall {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
@@ -89,8 +92,8 @@ final class JsonCall {
    * Calls the method.
    *
    * @param sent headers of the request
-   * @param body one JSON message, or empty for an empty message; if the method accepts a stream, several messages in a
-   *     row
+   * @param body one JSON message, or empty for an empty message; if the method accepts a stream,
+   *     several messages in a row
    */
   void start(Channel services, HttpHeaders sent, String body, int maxValues) {
     List<Message> requests;
@@ -143,7 +146,9 @@ final class JsonCall {
     return requests;
   }
 
-  /** Counts the values inside objects and arrays: each that is not empty has one more than commas. */
+  /**
+   * Counts the values inside objects and arrays: each that is not empty has one more than commas.
+   */
   private static int countValues(String body) {
     int values = 0;
     boolean isQuoted = false;
@@ -231,8 +236,8 @@ final class JsonCall {
       return;
     }
     begin();
-    var unused = http.writeAndFlush(
-        new DefaultHttpContent(text(RESULT_START + print((Message) message) + RESULT_END)));
+    ChannelFutures.ignore(http.writeAndFlush(
+        new DefaultHttpContent(text(RESULT_START + print((Message) message) + RESULT_END))));
     requestNext();
   }
 
@@ -249,7 +254,7 @@ final class JsonCall {
     begin();
     writingLarge = true;
     if (!before.isEmpty()) {
-      var unused = http.write(new DefaultHttpContent(text(before)));
+      ChannelFutures.ignore(http.write(new DefaultHttpContent(text(before))));
     }
     LargeJson json = new LargeJson();
     Supplier<ByteString> next = () -> {
@@ -257,19 +262,20 @@ final class JsonCall {
       boolean last = !message.hasNext();
       return ByteString.copyFromUtf8(json.text(parts, last) + (last ? after : ""));
     };
-    var unused = PartWriter.write(
+    Futures.onComplete(
+        PartWriter.write(
             message,
             next,
             http.executor(),
-            bytes -> http.writeAndFlush(new DefaultHttpContent(bytes)))
-        .whenComplete((written, failure) -> wroteLarge(failure));
+            bytes -> http.writeAndFlush(new DefaultHttpContent(bytes))),
+        (written, failure) -> wroteLarge(failure));
   }
 
   private void wroteLarge(@Nullable Throwable failure) {
     writingLarge = false;
     if (failure != null) {
       // Only the end of the connection tells the client that the text is incomplete.
-      var unused = http.close();
+      ChannelFutures.ignore(http.close());
     } else if (pendingStatus != null) {
       finish(pendingStatus);
     } else {
@@ -283,7 +289,7 @@ final class JsonCall {
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
       head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
       head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-      var unused = http.write(head);
+      ChannelFutures.ignore(http.write(head));
     }
   }
 
@@ -307,9 +313,10 @@ final class JsonCall {
 
     if (started) {
       if (!status.isOk()) {
-        var unused = http.write(new DefaultHttpContent(text(HttpErrors.line(status) + "\n")));
+        ChannelFutures.ignore(
+            http.write(new DefaultHttpContent(text(HttpErrors.line(status) + "\n"))));
       }
-      var unused = http.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+      ChannelFutures.ignore(http.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
     } else if (!status.isOk()) {
       whole(HttpErrors.status(status), HttpErrors.body(status).toString());
     } else {
@@ -333,7 +340,7 @@ final class JsonCall {
         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
     response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
-    var unused = http.writeAndFlush(response);
+    ChannelFutures.ignore(http.writeAndFlush(response));
   }
 
   private ByteBuf text(String text) {

@@ -14,6 +14,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.quorate.client.transport.ChannelFutures;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.ReadyThresholds;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.LargeMethods;
@@ -23,9 +25,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that writes a {@link LargeMessage} to its HTTP/2 stream itself, under the stream's flow control. gRPC would
- * copy the whole message into buffers before it sends the first byte. Later messages and the end of the call wait for
- * it. Internal. Thread-safe.
+ * A call that writes a {@link LargeMessage} to its HTTP/2 stream itself, under the stream's flow
+ * control. gRPC would copy the whole message into buffers before it sends the first byte. Later
+ * messages and the end of the call wait for it. Internal. Thread-safe.
  */
 public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /** A message starts with a flag for compression and its length. */
@@ -62,7 +64,10 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
     this.stream = stream;
   }
 
-  /** Returns a service for a port of {@link HttpPort}, in which the methods of {@link LargeMethods} use such calls. */
+  /**
+   * Returns a service for a port of {@link HttpPort}, in which the methods of {@link LargeMethods}
+   * use such calls.
+   */
   public static ServerServiceDefinition enable(ServerServiceDefinition service) {
     if (!ReadyThresholds.SUPPORTED) {
       // gRPC then buffers each large message.
@@ -163,13 +168,14 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
   private void write(LargeMessage message) {
 
     ByteBuf prefix = Unpooled.buffer(PREFIX_BYTES).writeByte(0).writeInt((int) message.size());
-    var unusedPrefix = router.writeData(stream, prefix, false);
-    var unused = PartWriter.write(
+    ChannelFutures.ignore(router.writeData(stream, prefix, false));
+    Futures.onComplete(
+        PartWriter.write(
             message,
             message::nextBytes,
             router.connection().eventLoop(),
-            bytes -> router.writeData(stream, bytes, false))
-        .whenComplete((done, failure) -> {
+            bytes -> router.writeData(stream, bytes, false)),
+        (done, failure) -> {
           if (failure == null) {
             resume();
           } else {
@@ -194,7 +200,10 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
     }
   }
 
-  /** Ends the call after a part of a message. The client discards the part, or has cancelled the call already. */
+  /**
+   * Ends the call after a part of a message. The client discards the part, or has cancelled the
+   * call already.
+   */
   private synchronized void abort() {
     waiting.clear();
     super.close(

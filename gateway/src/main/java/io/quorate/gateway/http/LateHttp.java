@@ -9,11 +9,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.quorate.client.transport.ChannelFutures;
 import java.util.function.Supplier;
 
 /**
- * Handler factory for HTTP connections on a port that is bound before its services exist. Until they do, each request
- * is answered with status 503, and HTTP/2 connections are closed. Owned by the process that binds the port. Thread-safe.
+ * Handler factory for HTTP connections on a port that is bound before its services exist. Until
+ * they do, each request is answered with status 503, and HTTP/2 connections are closed. Owned by
+ * the process that binds the port. Thread-safe.
  */
 public final class LateHttp implements Supplier<ChannelHandler> {
   private volatile Supplier<? extends ChannelHandler> served = NotYet::new;
@@ -35,8 +37,8 @@ public final class LateHttp implements Supplier<ChannelHandler> {
   }
 
   /**
-   * Responds with status 503 and closes the connection, so that the client tries again. Runs on the connection's event
-   * loop.
+   * Responds with status 503 and closes the connection, so that the client tries again. Runs on the
+   * connection's event loop.
    */
   private static final class NotYet extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
@@ -44,7 +46,7 @@ public final class LateHttp implements Supplier<ChannelHandler> {
       DefaultFullHttpResponse response =
           new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.SERVICE_UNAVAILABLE);
       response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
-      var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+      ChannelFutures.ignore(ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE));
     }
   }
 }

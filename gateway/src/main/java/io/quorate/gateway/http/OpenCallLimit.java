@@ -12,23 +12,30 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.memory.MemoryPool;
 
 /**
- * Charges the objects of each open gRPC call, which are far larger than a small request. It refuses a call without memory before gRPC creates
- * them, since one read can start thousands of calls. Owned by its connection and confined to its event loop.
+ * Charges the objects of each open gRPC call, which are far larger than a small request. It refuses
+ * a call without memory before gRPC creates them, since one read can start thousands of calls.
+ * Owned by its connection and confined to its event loop.
  */
 final class OpenCallLimit extends Http2FrameListenerDecorator {
   /** Estimated heap of a call that waits for its turn. */
   private static final int CALL_BYTES = 3 << 10;
 
-  /** Calls that count as a part of their connection, so that a flood does not exclude other clients. */
+  /**
+   * Calls that count as a part of their connection, so that a flood does not exclude other clients.
+   */
   private static final int CALLS_OF_CONNECTION = 4;
 
   /** The last eighth of the account is kept for connections with fewer calls. */
   private static final int FEW_CALLS = 64;
 
-  /** A refused stream stays open until its refusal is written. A client that reads none is disconnected. */
+  /**
+   * A refused stream stays open until its refusal is written. A client that reads none is
+   * disconnected.
+   */
   private static final int MAX_UNSENT_REFUSALS = 2048;
 
   private final Http2ConnectionHandler grpc;
@@ -102,9 +109,10 @@ final class OpenCallLimit extends Http2FrameListenerDecorator {
         .add(HttpHeaderNames.CONTENT_TYPE, "application/grpc")
         .addInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value())
         .add("grpc-message", "etcdserver: too many requests");
-    var unused = grpc.encoder()
-        .writeHeaders(ctx, stream, trailers, 0, /* endStream= */ true, ctx.newPromise());
-    unused = grpc.resetStream(ctx, stream, Http2Error.NO_ERROR.code(), ctx.newPromise());
+    ChannelFutures.ignore(grpc.encoder()
+        .writeHeaders(ctx, stream, trailers, 0, /* endStream= */ true, ctx.newPromise()));
+    ChannelFutures.ignore(
+        grpc.resetStream(ctx, stream, Http2Error.NO_ERROR.code(), ctx.newPromise()));
     grpc.flush(ctx);
   }
 }

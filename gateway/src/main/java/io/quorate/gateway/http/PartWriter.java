@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.quorate.client.transport.ChannelFutures;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.Throttle;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Writes a large message part by part, as fast as its client reads and the {@link Throttle} allows. Thread-safe. */
+/**
+ * Writes a large message part by part, as fast as its client reads and the {@link Throttle} allows.
+ * Thread-safe.
+ */
 final class PartWriter {
   /** Shared by all connections, since they share the processors. */
   private static final Throttle THROTTLE = new Throttle();
@@ -19,7 +24,8 @@ final class PartWriter {
   private PartWriter() {}
 
   /**
-   * Writes a message and closes it. Reads a part only when the one before has been written to the connection.
+   * Writes a message and closes it. Reads a part only when the one before has been written to the
+   * connection.
    *
    * @param next returns the bytes of the next part; runs on the message's executor
    * @param write writes bytes and flushes them; runs on {@code loop}
@@ -42,13 +48,13 @@ final class PartWriter {
       Function<ByteBuf, ChannelFuture> write,
       CompletableFuture<Void> written) {
     // The future reports it if the executor has been shut down.
-    var unused = CompletableFuture.completedFuture(next)
+    Futures.ignore(CompletableFuture.completedFuture(next)
         .thenApplyAsync(
             bytes -> Unpooled.wrappedBuffer(bytes.get().toByteArray()), message.executor())
         .thenCompose(bytes -> THROTTLE.after(bytes.readableBytes()).thenApply(paid -> bytes))
         .thenAcceptAsync(
             bytes -> {
-              var unusedWrite = write.apply(bytes).addListener(result -> {
+              ChannelFutures.ignore(write.apply(bytes).addListener(result -> {
                 if (!result.isSuccess()) {
                   written.completeExceptionally(result.cause());
                 } else if (message.hasNext()) {
@@ -56,12 +62,12 @@ final class PartWriter {
                 } else {
                   written.complete(null);
                 }
-              });
+              }));
             },
             loop)
         .exceptionally(failure -> {
           written.completeExceptionally(failure);
           return null;
-        });
+        }));
   }
 }

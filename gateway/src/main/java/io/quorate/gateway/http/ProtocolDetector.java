@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.client.transport.PortTls;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects the protocol of a connection by its first bytes, installs the handlers for gRPC or HTTP/1.1, and removes
- * itself. Owned by its connection and runs on its event loop.
+ * Detects the protocol of a connection by its first bytes, installs the handlers for gRPC or
+ * HTTP/1.1, and removes itself. Owned by its connection and runs on its event loop.
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
   /** Start of an HTTP/2 connection (RFC 9113, 3.4). No HTTP/1.1 method starts with it. */
@@ -59,8 +60,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
    * Creates the detector of a new connection.
    *
    * @param http creates the last handler for plain HTTP requests
-   * @param routeHttp2 lets an HTTP/2 connection pass such requests to a consumer of their channels; returns attributes
-   *     for its calls
+   * @param routeHttp2 lets an HTTP/2 connection pass such requests to a consumer of their channels;
+   *     returns attributes for its calls
    */
   ProtocolDetector(
       ConnectionLimit limit,
@@ -89,14 +90,14 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   }
 
   private static void giveUp(ChannelHandlerContext ctx) {
-    var unused = ctx.close();
+    ChannelFutures.ignore(ctx.close());
   }
 
   /** Closes the channel without gRPC's handler, which would wait until open calls have ended. */
   static void closeNow(Channel channel) {
     ChannelHandlerContext first = channel.pipeline().firstContext();
     if (first != null) {
-      var unused = first.close();
+      ChannelFutures.ignore(first.close());
     }
   }
 
@@ -113,7 +114,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     if (event instanceof ProtocolNegotiationEvent transport) {
       begun = transport;
     } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-      var unused = ctx.close();
+      ChannelFutures.ignore(ctx.close());
     }
   }
 
@@ -162,7 +163,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
   }
 
-  /** Installs gRPC's handler. The bytes received so far are passed to it when this handler is removed. */
+  /**
+   * Installs gRPC's handler. The bytes received so far are passed to it when this handler is
+   * removed.
+   */
   private void serveGrpc(ChannelHandlerContext ctx) {
     ctx.pipeline().addAfter(ctx.name(), null, grpc);
     ctx.fireUserEventTriggered(settled(ctx));
@@ -184,7 +188,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     ctx.pipeline().remove(this);
   }
 
-  /** Returns the handlers that both versions of HTTP use, in the order in which they receive a request. */
+  /**
+   * Returns the handlers that both versions of HTTP use, in the order in which they receive a
+   * request.
+   */
   private List<ChannelHandler> requestHandlers() {
     ChannelHandler end = http.get();
     if (!protocols.json() && end instanceof HttpConnection pages) {

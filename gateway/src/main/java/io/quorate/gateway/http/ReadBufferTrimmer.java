@@ -9,8 +9,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 
 /**
- * Lets a connection keep only its incomplete frame between two reads. Netty's decoders keep the buffer around that frame, which grows to a MiB.
- * Confined to the connection's event loop.
+ * Lets a connection keep only its incomplete frame between two reads. Netty's decoders keep the
+ * buffer around that frame, which grows to a MiB. Confined to the connection's event loop.
  */
 final class ReadBufferTrimmer extends ChannelInboundHandlerAdapter {
   private ReadBufferTrimmer() {}

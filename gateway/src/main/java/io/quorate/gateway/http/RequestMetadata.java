@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Converts HTTP headers to those of a gRPC call, as grpc-gateway does. {@code Grpc-Metadata-NAME} becomes the metadata
- * {@code name}. {@code Authorization} becomes the token, if there is no other. {@code Grpc-Timeout} becomes the
- * deadline.
+ * Converts HTTP headers to those of a gRPC call, as grpc-gateway does. {@code Grpc-Metadata-NAME}
+ * becomes the metadata {@code name}. {@code Authorization} becomes the token, if there is no other.
+ * {@code Grpc-Timeout} becomes the deadline.
  *
  * @param metadata metadata of the call
  * @param timeout timeout of the call

@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.quorate.client.transport.ChannelFutures;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.ListenerTls;
 import java.util.Optional;
@@ -11,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * A port that a store shares with a placement driver, on one or more addresses. Connections to PD move to PD's event loop, where the
- * store's work cannot delay them. Thread-safe.
+ * A port that a store shares with a placement driver, on one or more addresses. Connections to PD
+ * move to PD's event loop, where the store's work cannot delay them. Thread-safe.
  */
 public final class SharedPort {
   private final ConnectionLimit limit = ConnectionLimit.OF_PROCESS;
@@ -41,14 +42,16 @@ public final class SharedPort {
   /**
    * Returns a port that serves only gRPC.
    *
-   * @param clientLoops take the connections with the requests of other servers' clients, so that these do not delay Raft
+   * @param clientLoops take the connections with the requests of other servers' clients, so that
+   *     these do not delay Raft
    */
   public static SharedPort ofPeers(IoThreads placementLoops, IoThreads clientLoops) {
     return new SharedPort(placementLoops, Optional.of(clientLoops), new LateHttp(), () -> true);
   }
 
   /**
-   * Returns the credentials of one address. As for {@link HttpPort}, its server must disable the handshake timeout.
+   * Returns the credentials of one address. As for {@link HttpPort}, its server must disable the
+   * handshake timeout.
    *
    * @throws IllegalArgumentException if a TLS file cannot be read or used
    */
@@ -63,8 +66,8 @@ public final class SharedPort {
 
   private EventLoop adopt(Channel connection) {
     placementConnections.add(connection);
-    var unused =
-        connection.closeFuture().addListener(closed -> placementConnections.remove(connection));
+    ChannelFutures.ignore(
+        connection.closeFuture().addListener(closed -> placementConnections.remove(connection)));
     return placementLoops.next();
   }
 

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts etcd's requests to those of the SDK. Requests that etcd refuses without looking at data are refused here
- * with its messages. Stateless.
+ * Converts etcd's requests to those of the SDK. Requests that etcd refuses without looking at data
+ * are refused here with its messages. Stateless.
  */
 final class KvRequests {
   private KvRequests() {}
@@ -64,7 +64,10 @@ final class KvRequests {
     };
   }
 
-  /** No order means ascending: for keys because of the storage order, for the other fields as in etcd. */
+  /**
+   * No order means ascending: for keys because of the storage order, for the other fields as in
+   * etcd.
+   */
   private static SortOrder order(RangeRequest request) {
     return switch (request.getSortOrder()) {
       case NONE, ASCEND -> SortOrder.ASCENDING;
@@ -73,7 +76,10 @@ final class KvRequests {
     };
   }
 
-  /** A negative maximum matches no key. In the SDK's filter 0 means no limit, so it needs another value. */
+  /**
+   * A negative maximum matches no key. In the SDK's filter 0 means no limit, so it needs another
+   * value.
+   */
   private static RevisionFilter filter(RangeRequest request) {
     if (request.getMaxModRevision() < 0 || request.getMaxCreateRevision() < 0) {
       return new RevisionFilter(Long.MAX_VALUE, 0, 0, 0);
@@ -105,7 +111,10 @@ final class KvRequests {
     return new DeleteOptions(request.getPrevKv(), Optional.empty());
   }
 
-  /** Returns the number of operations that count against the limit: the longest list of each nesting level. */
+  /**
+   * Returns the number of operations that count against the limit: the longest list of each nesting
+   * level.
+   */
   static int operationCount(TxnRequest request) {
     int nested = 0;
     for (List<RequestOp> branch : List.of(request.getSuccessList(), request.getFailureList())) {

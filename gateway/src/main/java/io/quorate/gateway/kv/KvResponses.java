@@ -106,8 +106,9 @@ public final class KvResponses {
   }
 
   /**
-   * The operations of one transaction in their order. Their headers contain only a revision. Until the first write it
-   * is the one before the transaction. Nested transactions have empty headers (etcd server/etcdserver/txn).
+   * The operations of one transaction in their order. Their headers contain only a revision. Until
+   * the first write it is the one before the transaction. Nested transactions have empty headers
+   * (etcd server/etcdserver/txn).
    */
   private static final class Inside {
     private final ResponseHeader after;

@@ -52,9 +52,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * etcd's KV service over all regions. Any replica may serve a {@code serializable} range, within the limits of {@link
- * SerializableReads}. All other reads are linearizable. Owned by a gateway. Calls arrive
- * on I/O threads and never block.
+ * etcd's KV service over all regions. Any replica may serve a {@code serializable} range, within
+ * the limits of {@link SerializableReads}. All other reads are linearizable. Owned by a gateway.
+ * Calls arrive on I/O threads and never block.
  */
 public final class KvService extends KVGrpc.KVImplBase {
   /** Timeout of a physical compaction without a deadline. */
@@ -136,7 +136,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     });
   }
 
-  /** Reads at most one key. If its response finds no memory, it is dropped, and read again when that much is reserved. */
+  /**
+   * Reads at most one key. If its response finds no memory, it is dropped, and read again when that
+   * much is reserved.
+   */
   private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
     return small(keys, options, AnswerMemory.UNLIMITED).thenCompose(whole -> {
       int bytes = whole.getSerializedSize();
@@ -171,8 +174,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Reads a range. Without limit and filter the result contains all keys, so their number is the count. A separate
-   * count would scan a large region for each page.
+   * Reads a range. Without limit and filter the result contains all keys, so their number is the
+   * count. A separate count would scan a large region for each page.
    */
   private CompletableFuture<RangeResult> scan(
       KeyRange keys, RangeOptions options, AnswerMemory memory) {
@@ -187,7 +190,10 @@ public final class KvService extends KVGrpc.KVImplBase {
         : inline.range(keys, options, memory);
   }
 
-  /** Reads the current state, or for serializable reads a state that some replica of each region can serve. */
+  /**
+   * Reads the current state, or for serializable reads a state that some replica of each region can
+   * serve.
+   */
   private CompletableFuture<RangeResult> read(
       KeyRange keys, RangeOptions options, AnswerMemory memory) {
     if (!options.stale()) {
@@ -361,7 +367,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     });
   }
 
-  /** Checks the revision for an empty range, which no region would check. etcd validates the revision first. */
+  /**
+   * Checks the revision for an empty range, which no region would check. etcd validates the
+   * revision first.
+   */
   private static void requireReadable(long revision, OracleState state) {
     if (revision > state.revision()) {
       throw EtcdErrors.FUTURE_REVISION.asRuntimeException();

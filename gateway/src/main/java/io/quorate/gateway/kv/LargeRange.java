@@ -9,6 +9,7 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.CallMemory;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.large.LargeMessage;
@@ -25,8 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads ranges that are too large to be read at once into a {@link LargeMessage}. All ranges together read one page at
- * a time, so they need only a limited share of memory and processor time. Owned by a gateway. Thread-safe.
+ * Reads ranges that are too large to be read at once into a {@link LargeMessage}. All ranges
+ * together read one page at a time, so they need only a limited share of memory and processor time.
+ * Owned by a gateway. Thread-safe.
  */
 final class LargeRange {
   /** Maximum time for which a page waits for those of other ranges. */
@@ -145,11 +147,12 @@ final class LargeRange {
       LargeMessage response,
       Consumer<List<KeyValue>> action,
       CompletableFuture<Void> done) {
-    var unused = turns
-        .reserve(1)
-        .thenCompose(turn ->
-            readPage(pages, response, action).whenComplete((more, failure) -> turns.release(1)))
-        .whenComplete((more, failure) -> {
+    Futures.onComplete(
+        turns
+            .reserve(1)
+            .thenCompose(turn -> readPage(pages, response, action)
+                .whenComplete((more, failure) -> turns.release(1))),
+        (more, failure) -> {
           if (failure != null) {
             done.completeExceptionally(failure);
           } else if (more) {

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Builds the large response of a transaction or deletion that ran without its large reads, see {@link TxnSplit}. Its
- * steps run one after the other. Used once.
+ * Builds the large response of a transaction or deletion that ran without its large reads, see
+ * {@link TxnSplit}. Its steps run one after the other. Used once.
  */
 final class LargeTxn {
   private static final FieldDescriptor RESPONSES =

@@ -11,8 +11,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Repeats a get without a deadline that has timed out or was refused behind large values. These pass a store with little memory one after the other,
- * and etcd has no timeout for such a read. If no large value has arrived lately, the failure has another cause, and is returned. Thread-safe.
+ * Repeats a get without a deadline that has timed out or was refused behind large values. These
+ * pass a store with little memory one after the other, and etcd has no timeout for such a read. If
+ * no large value has arrived lately, the failure has another cause, and is returned. Thread-safe.
  */
 final class LargeValueRetries {
   private static final int LARGE_BYTES = 64 << 10;
@@ -29,7 +30,9 @@ final class LargeValueRetries {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, ForkJoinPool.commonPool()));
   }
 
-  /** @param afterPause starts the next attempt. An overloaded client would refuse an immediate one */
+  /**
+   * @param afterPause starts the next attempt. An overloaded client would refuse an immediate one
+   */
   LargeValueRetries(LongSupplier clock, Executor afterPause) {
     this.clock = clock;
     this.afterPause = afterPause;

@@ -5,6 +5,7 @@ import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.call.StreamMemory;
@@ -15,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One streamed range. A page is read when the transport has accepted the previous one, so one page is in memory.
- * Created for one call. Runs one step at a time, on the SDK's callback threads or the transport's.
+ * One streamed range. A page is read when the transport has accepted the previous one, so one page
+ * is in memory. Created for one call. Runs one step at a time, on the SDK's callback threads or the
+ * transport's.
  */
 final class RangeStream {
   private final QuorateClient client;
@@ -54,7 +56,7 @@ final class RangeStream {
       memory.end();
     });
     busy.set(true);
-    var unused = memory.reserve().whenComplete((reserved, failure) -> {
+    Futures.onComplete(memory.reserve(), (reserved, failure) -> {
       if (failure != null) {
         fail(failure);
       } else if (!call.isCancelled()) {
@@ -73,7 +75,7 @@ final class RangeStream {
     if (!call.isReady() || !busy.compareAndSet(false, true)) {
       return;
     }
-    var unused = pages.next().whenComplete((page, failure) -> {
+    Futures.onComplete(pages.next(), (page, failure) -> {
       if (failure != null) {
         fail(failure);
       } else if (page.isPresent()) {
@@ -94,20 +96,24 @@ final class RangeStream {
     step();
   }
 
-  /** Sends the header, the count and the {@code more} flag as the last message, all at the same revision. */
+  /**
+   * Sends the header, the count and the {@code more} flag as the last message, all at the same
+   * revision.
+   */
   private void finish() {
     RangeOptions count = RangeOptions.DEFAULT.at(pages.revision()).withCountOnly();
-    var unused = client
-        .range(keys, options.timeout().map(count::withTimeout).orElse(count))
-        .thenCombine(client.placement().oracle().current(), (counted, now) -> {
-          long header = options.revision() == 0 ? pages.revision() : now.revision();
-          return RangeResponse.newBuilder()
-              .setHeader(headers.at(header))
-              .setCount(counted.count())
-              .setMore(options.limit() > 0 && counted.count() > sent)
-              .build();
-        })
-        .whenComplete((last, failure) -> {
+    Futures.onComplete(
+        client
+            .range(keys, options.timeout().map(count::withTimeout).orElse(count))
+            .thenCombine(client.placement().oracle().current(), (counted, now) -> {
+              long header = options.revision() == 0 ? pages.revision() : now.revision();
+              return RangeResponse.newBuilder()
+                  .setHeader(headers.at(header))
+                  .setCount(counted.count())
+                  .setMore(options.limit() > 0 && counted.count() > sent)
+                  .build();
+            }),
+        (last, failure) -> {
           if (failure == null) {
             memory.end();
             call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(last).build());

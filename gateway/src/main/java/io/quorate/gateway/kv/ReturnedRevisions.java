@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the revisions that an endpoint has returned by writes and linearizable reads, and for the newest responses their keys.
- * Thread-safe. A query sees every record that was complete before it began.
+ * Remembers the revisions that an endpoint has returned by writes and linearizable reads, and for
+ * the newest responses their keys. Thread-safe. A query sees every record that was complete before
+ * it began.
  */
 final class ReturnedRevisions {
   /** A longer key is remembered as all keys with its prefix. */

@@ -12,9 +12,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Decides whether the state of a replica may answer a {@code serializable} range. Normally it must be as new as everything that the
- * endpoint has returned, or the leaders are read. While they do not respond, it suffices that it has every change of its own keys that
- * the endpoint has returned. Owned by a gateway. Thread-safe.
+ * Decides whether the state of a replica may answer a {@code serializable} range. Normally it must
+ * be as new as everything that the endpoint has returned, or the leaders are read. While they do
+ * not respond, it suffices that it has every change of its own keys that the endpoint has returned.
+ * Owned by a gateway. Thread-safe.
  */
 final class SerializableReads {
   private final ReturnedRevisions returned;
@@ -49,7 +50,7 @@ final class SerializableReads {
               return current;
             }
             if (overdue.compareAndSet(false, true)) {
-              var unused = current.whenComplete((late, failed) -> overdue.set(false));
+              Futures.onComplete(current, (late, failed) -> overdue.set(false));
             }
             return CompletableFuture.completedFuture(stale);
           });

@@ -16,8 +16,8 @@ import java.util.PriorityQueue;
 import java.util.function.Function;
 
 /**
- * Sorts the keys of a large range. Their values wait in the message's storage, and only what orders them stays in
- * memory. Not thread-safe. Blocks on disk I/O.
+ * Sorts the keys of a large range. Their values wait in the message's storage, and only what orders
+ * them stays in memory. Not thread-safe. Blocks on disk I/O.
  */
 final class SortedKeys {
   /** Values are compared by this many bytes. If those are equal, both values are read again. */

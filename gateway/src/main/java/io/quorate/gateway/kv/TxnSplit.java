@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Separates the large reads from a transaction. The transaction runs without them, and they are read afterwards from
- * the state before it or after it. Pure.
+ * Separates the large reads from a transaction. The transaction runs without them, and they are
+ * read afterwards from the state before it or after it. Pure.
  */
 final class TxnSplit {
   private TxnSplit() {}
@@ -82,8 +82,8 @@ final class TxnSplit {
   }
 
   /**
-   * Returns whether there are reads, and each sees the state before the transaction or after it in every branch. That of a
-   * single key always does, since a key is changed at most once.
+   * Returns whether there are reads, and each sees the state before the transaction or after it in
+   * every branch. That of a single key always does, since a key is changed at most once.
    */
   static boolean isPossible(Txn txn) {
     return has(txn, TxnSplit::returnsAny)
@@ -109,7 +109,10 @@ final class TxnSplit {
         .toList();
   }
 
-  /** Returns whether one of the operations writes in the range of another one. None is a nested transaction. */
+  /**
+   * Returns whether one of the operations writes in the range of another one. None is a nested
+   * transaction.
+   */
   static boolean touches(List<TxnOp> ops, TxnOp other) {
     return ops.stream().anyMatch(op -> op.writes() && range(op).overlaps(range(other)));
   }

@@ -25,8 +25,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Keeps the responses of writes within the gateway's memory. A response that finds none when it arrives is dropped, and its
- * keys are read again from the history. Owned by a {@link KvService}. Thread-safe.
+ * Keeps the responses of writes within the gateway's memory. A response that finds none when it
+ * arrives is dropped, and its keys are read again from the history. Owned by a {@link KvService}.
+ * Thread-safe.
  */
 final class WriteResponses {
   private record Attempt<R>(R result, boolean whole) {}
@@ -55,8 +56,8 @@ final class WriteResponses {
   }
 
   /**
-   * Runs a transaction with its reads, or without them if they are too large. The second way follows the first only if
-   * that has certainly written nothing.
+   * Runs a transaction with its reads, or without them if they are too large. The second way
+   * follows the first only if that has certainly written nothing.
    *
    * @param execute runs this transaction, or the one without its reads
    * @param respond builds the response from the result, and receives whether that has the reads
@@ -85,7 +86,10 @@ final class WriteResponses {
         .thenCompose(done -> respond.apply(done.result(), done.whole()));
   }
 
-  /** Runs a write whose result cannot be read again: with the memory of one page, and if that is too little, with all that is free. */
+  /**
+   * Runs a write whose result cannot be read again: with the memory of one page, and if that is too
+   * little, with all that is free.
+   */
   private static <R> CompletableFuture<R> withReservedResult(
       CallMemory memory, Supplier<CompletableFuture<R>> execute) {
     return memory

@@ -24,9 +24,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One protobuf message of up to 2 GiB that is built and read in parts. Its first parts stay in memory, and the others
- * go to a temporary file. Built by one thread at a time, then read once. {@link #close} is thread-safe and does not
- * block. Methods that store or read parts block on disk I/O, so callers run them on {@link #executor}.
+ * One protobuf message of up to 2 GiB that is built and read in parts. Its first parts stay in
+ * memory, and the others go to a temporary file. Built by one thread at a time, then read once.
+ * {@link #close} is thread-safe and does not block. Methods that store or read parts block on disk
+ * I/O, so callers run them on {@link #executor}.
  */
 public final class LargeMessage implements AutoCloseable {
   /** Size of the parts that writers should add, and that readers receive at once. */
@@ -35,7 +36,9 @@ public final class LargeMessage implements AutoCloseable {
   /** Maximum size of a message, in gRPC's libraries and in etcd. */
   private static final long BYTES_MAX = Integer.MAX_VALUE;
 
-  /** A message keeps at most this fraction of the pool in memory, unless the file cannot be written. */
+  /**
+   * A message keeps at most this fraction of the pool in memory, unless the file cannot be written.
+   */
   private static final int POOL_SHARES = 8;
 
   /** A part in memory, or the place of {@link MessagePart.Fields} in the file. */
@@ -53,7 +56,9 @@ public final class LargeMessage implements AutoCloseable {
     }
   }
 
-  /** A nested message that has not ended, with the index of its first part and the size before it. */
+  /**
+   * A nested message that has not ended, with the index of its first part and the size before it.
+   */
   private record Nested(FieldDescriptor field, int index, long offset) {}
 
   private final RequestMemory memory;
@@ -182,7 +187,9 @@ public final class LargeMessage implements AutoCloseable {
     parts.add(Stored.of(new MessagePart.End()));
   }
 
-  /** Throws {@link MemoryExhaustedException} if the parts are too large to be sent as one message. */
+  /**
+   * Throws {@link MemoryExhaustedException} if the parts are too large to be sent as one message.
+   */
   public void requireOneMessage() {
     if (size > BYTES_MAX) {
       throw new MemoryExhaustedException("quorate: the response exceeds the " + BYTES_MAX
@@ -197,7 +204,10 @@ public final class LargeMessage implements AutoCloseable {
     return nextPart < parts.size();
   }
 
-  /** Returns the next parts, of about {@link #PART_BYTES} together. They count as used memory until the next call. */
+  /**
+   * Returns the next parts, of about {@link #PART_BYTES} together. They count as used memory until
+   * the next call.
+   */
   public List<MessagePart> next() {
     List<MessagePart> next = new ArrayList<>();
     long bytes = 0;

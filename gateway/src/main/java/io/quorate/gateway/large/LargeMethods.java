@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Lets methods of etcd's API respond with a {@link LargeMessage} in place of their generated message. Clients see no
- * difference. Stateless.
+ * Lets methods of etcd's API respond with a {@link LargeMessage} in place of their generated
+ * message. Clients see no difference. Stateless.
  */
 public final class LargeMethods {
   private LargeMethods() {}
@@ -67,7 +67,10 @@ public final class LargeMethods {
     }
   }
 
-  /** The bytes of a message, for transports that cannot write it in parts. Not thread-safe. Blocks on disk I/O. */
+  /**
+   * The bytes of a message, for transports that cannot write it in parts. Not thread-safe. Blocks
+   * on disk I/O.
+   */
   private static final class Encoding extends InputStream implements KnownLength {
     private final LargeMessage message;
     private InputStream part = InputStream.nullInputStream();

@@ -9,7 +9,10 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Part of a {@link LargeMessage}. The encodings of all parts, concatenated, are the message. Immutable. */
+/**
+ * Part of a {@link LargeMessage}. The encodings of all parts, concatenated, are the message.
+ * Immutable.
+ */
 public sealed interface MessagePart {
   ByteString encoded();
 

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the rate at which a process reads, or sends, large responses. At full speed they take all processors of a small
- * machine from other requests. Thread-safe.
+ * Limits the rate at which a process reads, or sends, large responses. At full speed they take all
+ * processors of a small machine from other requests. Thread-safe.
  */
 public final class Throttle {
   private static final long BYTES_PER_SECOND =

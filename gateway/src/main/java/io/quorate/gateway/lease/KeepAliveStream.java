@@ -3,6 +3,7 @@ package io.quorate.gateway.lease;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
@@ -10,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * One stream of lease keep-alives. Several are processed at the same time, so that clients with many leases do not wait
- * for each one. Responses contain their lease id. Owned by its call. Requests arrive on I/O threads and responses on
- * the SDK's threads. This object's lock guards both.
+ * One stream of lease keep-alives. Several are processed at the same time, so that clients with
+ * many leases do not wait for each one. Responses contain their lease id. Owned by its call.
+ * Requests arrive on I/O threads and responses on the SDK's threads. This object's lock guards
+ * both.
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   /** Maximum number of concurrent keep-alives. Further ones wait in the transport. */
@@ -50,7 +52,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     synchronized (this) {
       inProgress++;
     }
-    var unused = renewal.apply(request.getID()).whenComplete(this::renewed);
+    Futures.onComplete(renewal.apply(request.getID()), this::renewed);
   }
 
   private synchronized void renewed(LeaseKeepAliveResponse response, Throwable failure) {

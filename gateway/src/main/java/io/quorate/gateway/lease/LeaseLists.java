@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Appends the list of all leases, or of the keys of one, to a response. Reserves the memory of each page before it is read. Thread-safe. */
+/**
+ * Appends the list of all leases, or of the keys of one, to a response. Reserves the memory of each
+ * page before it is read. Thread-safe.
+ */
 final class LeaseLists {
   private static final long PAGE_BYTES = 1 << 20;
 

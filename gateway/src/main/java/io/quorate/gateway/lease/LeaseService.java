@@ -38,11 +38,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * etcd's Lease service. Every store accepts a lease id immediately after its grant. Owned by a gateway. Calls arrive on
- * I/O threads and never block.
+ * etcd's Lease service. Every store accepts a lease id immediately after its grant. Owned by a
+ * gateway. Calls arrive on I/O threads and never block.
  */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
-  /** After this time the stream ends, so that the client tries another endpoint while its lease lives. */
+  /**
+   * After this time the stream ends, so that the client tries another endpoint while its lease
+   * lives.
+   */
   private static final Duration KEEP_ALIVE_MAX = Duration.ofSeconds(3);
 
   private final QuorateClient client;
@@ -113,8 +116,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   /**
-   * Renews a lease. As in etcd, the header has the newest revision that this endpoint knew before that, so PD is not needed.
-   * A lease that does not exist has a time to live of 0.
+   * Renews a lease. As in etcd, the header has the newest revision that this endpoint knew before
+   * that, so PD is not needed. A lease that does not exist has a time to live of 0.
    */
   private CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
     ResponseHeader header = headers.atNewestKnown();

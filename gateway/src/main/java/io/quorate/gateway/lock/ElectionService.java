@@ -27,8 +27,9 @@ import io.quorate.proto.etcd.election.ResignResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * etcd's Election service: the first waiter in the queue is the leader (etcd server/etcdserver/api/v3election). Owned
- * by a gateway. Calls arrive on I/O threads and never block.
+ * etcd's Election service: the first waiter in the queue is the leader (etcd
+ * server/etcdserver/api/v3election). Owned by a gateway. Calls arrive on I/O threads and never
+ * block.
  */
 public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");

@@ -18,8 +18,8 @@ import io.quorate.proto.etcd.lock.UnlockResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * etcd's Lock service: fair locks, each held by a key under the caller's lease (etcd server/etcdserver/api/v3lock).
- * Owned by a gateway. Calls arrive on I/O threads and never block.
+ * etcd's Lock service: fair locks, each held by a key under the caller's lease (etcd
+ * server/etcdserver/api/v3lock). Owned by a gateway. Calls arrive on I/O threads and never block.
  */
 public final class LockService extends LockGrpc.LockImplBase {
   private static final Status SESSION_EXPIRED =

@@ -11,6 +11,7 @@ import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.kv.KvResponses;
@@ -22,10 +23,13 @@ import io.quorate.proto.etcd.election.LeaderResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that reports the leader of an election and each change (etcd client/v3/concurrency/election.go, observe). It
- * reports and watches the first key of the queue, and searches for the next one when that key is deleted. Owned by its
- * call. Runs on the SDK's callback threads. This object's lock guards its fields.
- * <p>A watch has at most one undelivered update. The next one is requested when the transport is ready.
+ * A stream that reports the leader of an election and each change (etcd
+ * client/v3/concurrency/election.go, observe). It reports and watches the first key of the queue,
+ * and searches for the next one when that key is deleted. Owned by its call. Runs on the SDK's
+ * callback threads. This object's lock guards its fields.
+ *
+ * <p>A watch has at most one undelivered update. The next one is requested when the transport is
+ * ready.
  */
 final class ObserveStream {
   /** Estimated heap of a call with its watch, without its name and responses. */
@@ -80,7 +84,7 @@ final class ObserveStream {
   }
 
   private void check() {
-    var unused = line.first(name).whenComplete((found, failure) -> {
+    Futures.onComplete(line.first(name), (found, failure) -> {
       if (failure != null) {
         fail(failure);
       } else {
@@ -138,7 +142,10 @@ final class ObserveStream {
     onReady();
   }
 
-  /** Requests the next update, or searches for the next leader, once the client has read the earlier responses. */
+  /**
+   * Requests the next update, or searches for the next leader, once the client has read the earlier
+   * responses.
+   */
   private synchronized void onReady() {
     if (awaitingDemand && !over && responseObserver.isReady()) {
       awaitingDemand = false;

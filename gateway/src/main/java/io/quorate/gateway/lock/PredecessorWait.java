@@ -12,6 +12,7 @@ import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that waits in a queue. It watches only the key directly before its own, so a deleted key wakes one waiter
- * instead of all (etcd client/v3/concurrency/key.go). Owned by its call. Runs on the SDK's callback threads. This
- * object's lock guards its fields.
+ * A call that waits in a queue. It watches only the key directly before its own, so a deleted key
+ * wakes one waiter instead of all (etcd client/v3/concurrency/key.go). Owned by its call. Runs on
+ * the SDK's callback threads. This object's lock guards its fields.
  */
 final class PredecessorWait {
   private final QuorateClient client;
@@ -53,7 +54,7 @@ final class PredecessorWait {
   }
 
   private void check() {
-    var unused = lastBefore.apply(place).whenComplete((found, failure) -> {
+    Futures.onComplete(lastBefore.apply(place), (found, failure) -> {
       if (failure != null) {
         fail(failure);
       } else if (found.kvs().isEmpty()) {

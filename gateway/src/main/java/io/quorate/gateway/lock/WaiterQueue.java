@@ -25,11 +25,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The queue of waiters for a name. Each has a key under its lease, and the create revisions define the order (etcd
- * client/v3/concurrency). Locks and elections use it. Owned by a gateway. Calls never block.
- * <p>The keys of a name can be in several regions. A waiter first creates its key and then reads the keys before it.
- * That read contains every key with a lower create revision, since revisions follow real time. In one region, the transaction that creates
- * the key also finds out whether there is any other.
+ * The queue of waiters for a name. Each has a key under its lease, and the create revisions define
+ * the order (etcd client/v3/concurrency). Locks and elections use it. Owned by a gateway. Calls
+ * never block.
+ *
+ * <p>The keys of a name can be in several regions. A waiter first creates its key and then reads
+ * the keys before it. That read contains every key with a lower create revision, since revisions
+ * follow real time. In one region, the transaction that creates the key also finds out whether
+ * there is any other.
  */
 public final class WaiterQueue {
   /** Estimated heap of a waiting call with its watch, without its key. */
@@ -121,7 +124,10 @@ public final class WaiterQueue {
         /* alone= */ false);
   }
 
-  /** Completes when no key is left before the place. Fails when the call ends, or with the error of the cluster. */
+  /**
+   * Completes when no key is left before the place. Fails when the call ends, or with the error of
+   * the cluster.
+   */
   CompletableFuture<Void> turn(Place place, Context call) {
     if (place.alone() && !call.isCancelled()) {
       return CompletableFuture.allOf();

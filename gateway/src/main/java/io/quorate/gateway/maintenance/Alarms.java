@@ -8,13 +8,16 @@ import io.quorate.proto.etcd.AlarmType;
 import java.util.List;
 
 /**
- * Reports stores without free disk space as etcd alarms. Alarms are derived from the stores' current state and are not
- * stored. Pure.
+ * Reports stores without free disk space as etcd alarms. Alarms are derived from the stores'
+ * current state and are not stored. Pure.
  */
 public final class Alarms {
   private Alarms() {}
 
-  /** Returns one alarm for each live store without free space; for all of them if the namespace has reached its quota. */
+  /**
+   * Returns one alarm for each live store without free space; for all of them if the namespace has
+   * reached its quota.
+   */
   public static List<AlarmMember> of(ListStoresResponse listing) {
     return listing.getStoresList().stream()
         .filter(store ->
@@ -31,8 +34,9 @@ public final class Alarms {
   }
 
   /**
-   * Returns the alarms that a request lists or disarms. A disarmed alarm is raised again at once while the disk is
-   * still full, as etcd raises it at the next write. An alarm cannot be activated manually.
+   * Returns the alarms that a request lists or disarms. A disarmed alarm is raised again at once
+   * while the disk is still full, as etcd raises it at the next write. An alarm cannot be activated
+   * manually.
    */
   static List<AlarmMember> affectedAlarms(AlarmRequest request, List<AlarmMember> raised) {
     return switch (request.getAction()) {

@@ -32,8 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * etcd's Cluster service. The members are the servers and the separate stores, so clients can use this list as their endpoints. Only servers
- * can be changed, and only in the namespace {@code default}. Owned by a gateway. Calls never block.
+ * etcd's Cluster service. The members are the servers and the separate stores, so clients can use
+ * this list as their endpoints. Only servers can be changed, and only in the namespace
+ * {@code default}. Owned by a gateway. Calls never block.
  */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private static final SecureRandom IDS = new SecureRandom();
@@ -83,7 +84,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             .build());
   }
 
-  /** Responds when no Raft group counts on the server any more: its machine may be switched off at once. */
+  /**
+   * Responds when no Raft group counts on the server any more: its machine may be switched off at
+   * once.
+   */
   @Override
   public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> out) {
     change(

@@ -6,8 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Judges requests to downgrade the cluster, as an etcd of {@link MaintenanceService#CLUSTER_VERSION} without a downgrade in progress
- * does. Only the release before would be allowed, and Quorate has none: there each request is refused. Pure.
+ * Judges requests to downgrade the cluster, as an etcd of
+ * {@link MaintenanceService#CLUSTER_VERSION} without a downgrade in progress does. Only the release
+ * before would be allowed, and Quorate has none: there each request is refused. Pure.
  */
 final class DowngradeRules {
   private static final Pattern VERSION =

@@ -14,9 +14,9 @@ import io.quorate.proto.etcd.RangeRequest;
 import java.util.function.Supplier;
 
 /**
- * Makes {@code etcdctl endpoint health} fail while the process is starting. That command only reads the key {@code health}, and accepts
- * a missing permission. A new store could serve the read from other stores, and would look like a full member. Other keys are served.
- * Thread-safe.
+ * Makes {@code etcdctl endpoint health} fail while the process is starting. That command only reads
+ * the key {@code health}, and accepts a missing permission. A new store could serve the read from
+ * other stores, and would look like a full member. Other keys are served. Thread-safe.
  */
 public final class EndpointHealthGate implements ServerInterceptor {
   private static final ByteString PROBE_KEY = ByteString.copyFromUtf8("health");

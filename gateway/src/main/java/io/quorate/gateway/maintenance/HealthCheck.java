@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Completes what a process knows of its health by a request to PD. Owned by a gateway. Thread-safe; never blocks. */
+/**
+ * Completes what a process knows of its health by a request to PD. Owned by a gateway. Thread-safe;
+ * never blocks.
+ */
 public final class HealthCheck implements HealthProbe {
   /** etcd's text for a full disk on its health page. */
   public static final String NO_SPACE_ALARM = "ALARM NOSPACE";

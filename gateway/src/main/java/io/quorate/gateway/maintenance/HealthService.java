@@ -9,8 +9,9 @@ import io.quorate.proto.health.HealthGrpc;
 import java.util.function.Supplier;
 
 /**
- * gRPC's health service. It reports the state of this process only, not of the cluster. Otherwise the loss of PD would
- * remove all stores from a load balancer at once. Owned by a gateway. Calls never block.
+ * gRPC's health service. It reports the state of this process only, not of the cluster. Otherwise
+ * the loss of PD would remove all stores from a load balancer at once. Owned by a gateway. Calls
+ * never block.
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
   private final Supplier<String> problem;

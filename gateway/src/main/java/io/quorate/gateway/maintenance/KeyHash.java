@@ -4,6 +4,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -11,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 
 /**
- * Computes a hash of all keys at one revision, which is the same on every gateway: CRC-32C over keys, values,
- * revisions, versions and leases in key order. Created for one call. Processes one page at a time on the SDK's callback
- * threads.
+ * Computes a hash of all keys at one revision, which is the same on every gateway: CRC-32C over
+ * keys, values, revisions, versions and leases in key order. Created for one call. Processes one
+ * page at a time on the SDK's callback threads.
  */
 final class KeyHash {
   private static final int NUMBERS_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
@@ -43,7 +44,7 @@ final class KeyHash {
       done.cancel(false);
       return;
     }
-    var unused = pages.next().whenComplete((page, failure) -> {
+    Futures.onComplete(pages.next(), (page, failure) -> {
       if (failure != null) {
         done.completeExceptionally(failure);
       } else if (page.isEmpty()) {

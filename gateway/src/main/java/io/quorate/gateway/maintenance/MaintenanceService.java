@@ -50,8 +50,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * etcd's Maintenance service, as far as it applies to many Raft groups. Values of etcd's single group are those of the
- * region with the smallest keys, but the leader of a cluster of servers is the one whose PD leads. Owned by a gateway. Calls never block.
+ * etcd's Maintenance service, as far as it applies to many Raft groups. Values of etcd's single
+ * group are those of the region with the smallest keys, but the leader of a cluster of servers is
+ * the one whose PD leads. Owned by a gateway. Calls never block.
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** Version of etcd whose behaviour this service follows. Clients choose their requests by it. */
@@ -127,7 +128,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         .build();
   }
 
-  /** Returns the member whose PD leads; empty if that is a separate process, or in another namespace than {@code default}. */
+  /**
+   * Returns the member whose PD leads; empty if that is a separate process, or in another namespace
+   * than {@code default}.
+   */
   private static Optional<Long> placementLeader(ListStoresResponse cluster) {
     return cluster.getPlacementMembersList().stream()
         .filter(pd -> pd.getRole() == MemberStatus.Role.LEADER)
@@ -243,7 +247,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         .begin();
   }
 
-  /** Moves the leadership of PD between servers. Each region has its own leader, and PD balances them. */
+  /**
+   * Moves the leadership of PD between servers. Each region has its own leader, and PD balances
+   * them.
+   */
   @Override
   public void moveLeader(
       MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> responseObserver) {

@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.quorate.auth.Callers;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse.Refusal;
@@ -14,7 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Sends the changes of etcd's member API to PD, and waits until they are complete. Thread-safe; never blocks. */
+/**
+ * Sends the changes of etcd's member API to PD, and waits until they are complete. Thread-safe;
+ * never blocks.
+ */
 final class MemberChanges {
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -51,7 +55,7 @@ final class MemberChanges {
       BooleanSupplier late,
       Refusal afterSuccess,
       CompletableFuture<ServerMember> result) {
-    var unused = placement.group().servers().change(change).whenComplete((response, failure) -> {
+    Futures.onComplete(placement.group().servers().change(change), (response, failure) -> {
       if (failure != null) {
         result.completeExceptionally(failure);
       } else if (response.getRefusal() != Refusal.NONE && response.getRefusal() != afterSuccess) {

@@ -15,6 +15,7 @@ import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.backup.SnapshotFile;
 import io.quorate.client.call.Priority;
 import io.quorate.client.placement.HistoryClient;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.StreamMemory;
 import io.quorate.model.KeyRange;
@@ -30,12 +31,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a snapshot of all keys at one revision, with leases, users and roles, to a client. A GC barrier keeps the revision readable. The next page
- * is read when the transport is ready. Created for one call. Runs one step at a time, on the SDK's callback threads or
- * the transport's.
+ * Streams a snapshot of all keys at one revision, with leases, users and roles, to a client. A GC
+ * barrier keeps the revision readable. The next page is read when the transport is ready. Created
+ * for one call. Runs one step at a time, on the SDK's callback threads or the transport's.
  */
 final class SnapshotStream {
-  /** If the client reads nothing for this time, the barrier expires, and a compaction can end the snapshot. */
+  /**
+   * If the client reads nothing for this time, the barrier expires, and a compaction can end the
+   * snapshot.
+   */
   private static final Duration BARRIER_TTL = Duration.ofMinutes(5);
 
   private static final Duration RENEW_EVERY = Duration.ofMinutes(1);
@@ -89,7 +93,7 @@ final class SnapshotStream {
   void begin() {
     call.setOnReadyHandler(this::step);
     call.setOnCancelHandler(this::end);
-    var unused = memory
+    Futures.ignore(memory
         .reserve()
         .thenCompose(reserved -> client.placement().lookup(KeyRange.ALL, 0))
         .thenCombine(
@@ -109,7 +113,7 @@ final class SnapshotStream {
         .exceptionally(failure -> {
           fail(failure);
           return null;
-        });
+        }));
   }
 
   private void start(long revision, AuthImage auth, Map<Long, Long> leases) {
@@ -136,7 +140,7 @@ final class SnapshotStream {
       return;
     }
     renew();
-    var unused = reader.next(Priority.BACKGROUND).whenComplete((page, failure) -> {
+    Futures.onComplete(reader.next(Priority.BACKGROUND), (page, failure) -> {
       if (failure != null) {
         fail(failure);
       } else if (page.isPresent()) {
@@ -152,7 +156,7 @@ final class SnapshotStream {
     if (now - renewedNanos > RENEW_EVERY.toNanos()) {
       renewedNanos = now;
       // If the barrier has expired, the read of the next page fails.
-      var unused = history.renew(barrier);
+      Futures.ignore(history.renew(barrier));
     }
   }
 
@@ -204,7 +208,7 @@ final class SnapshotStream {
     if (!over.compareAndSet(false, true)) {
       return false;
     }
-    var unused = history.release(barrier);
+    Futures.ignore(history.release(barrier));
     onEnd.run();
     return true;
   }

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Passes each call to the services of its namespace, which are built at their first use. Owned by a gateway. Thread-safe. */
+/**
+ * Passes each call to the services of its namespace, which are built at their first use. Owned by a
+ * gateway. Thread-safe.
+ */
 public final class NamespaceRouter implements ServerInterceptor {
   /** Builds etcd's services on the client of a namespace. */
   public interface ServiceFactory {
@@ -66,7 +69,10 @@ public final class NamespaceRouter implements ServerInterceptor {
     return new Served(methods, new LongLivedCallInterceptor());
   }
 
-  /** Ends the streams of dropped and of suspended namespaces, and closes the clients of dropped ones. Blocks. */
+  /**
+   * Ends the streams of dropped and of suspended namespaces, and closes the clients of dropped
+   * ones. Blocks.
+   */
   public void closeDropped(NamespaceTable table) {
     served.forEach((id, own) -> {
       if ((table.isDropped(id) || table.isSuspended(id)) && served.remove(id, own)) {

@@ -14,6 +14,7 @@ import io.quorate.auth.Principal;
 import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
@@ -23,8 +24,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Determines the {@link Selection} of each call of a port before its service sees it. Its copy of the namespaces is as recent as
- * that of the users. Thread-safe; never blocks.
+ * Determines the {@link Selection} of each call of a port before its service sees it. Its copy of
+ * the namespaces is as recent as that of the users. Thread-safe; never blocks.
  */
 public final class NamespaceSelector {
   private static final Context.Key<Integer> PORT = Context.keyWithDefault("quorate-port", 0);
@@ -63,7 +64,10 @@ public final class NamespaceSelector {
     return CLEANER.get();
   }
 
-  /** Returns the interceptor for the SDK's services, whose calls may name a namespace in their header. */
+  /**
+   * Returns the interceptor for the SDK's services, whose calls may name a namespace in their
+   * header.
+   */
   public ServerInterceptor ofSdk() {
     return new Interceptor(0, NamespaceKeys.DEFAULT, true);
   }
@@ -75,7 +79,10 @@ public final class NamespaceSelector {
 
   private final class Interceptor implements ServerInterceptor {
     private final int port;
-    /** The namespace for which the port was opened. Its connections never reach a later owner of the port. */
+    /**
+     * The namespace for which the port was opened. Its connections never reach a later owner of the
+     * port.
+     */
     private final int owner;
 
     private final boolean readsHeader;
@@ -153,7 +160,7 @@ public final class NamespaceSelector {
     DeferredListener<Q> deferred = new DeferredListener<>();
     // Services expect to start on the event loop of their connection.
     Executor loop = ThreadExecutorMap.currentExecutor();
-    var unused = ofDefault
+    Futures.ignore(ofDefault
         .fresh()
         .thenAcceptAsync(
             users -> deferred.deliverTo(start.apply(users)),
@@ -161,7 +168,7 @@ public final class NamespaceSelector {
         .exceptionally(failure -> {
           deferred.deliverTo(refuse(call, EtcdErrors.of(failure).getStatus()));
           return null;
-        });
+        }));
     return deferred;
   }
 

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Delays the calls of one namespace that exceed its rate, since etcd's clients do not retry a refusal. Calls that keep or
- * release leases are free, and so are watches. Thread-safe.
+ * Delays the calls of one namespace that exceed its rate, since etcd's clients do not retry a
+ * refusal. Calls that keep or release leases are free, and so are watches. Thread-safe.
  */
 public final class RateInterceptor implements ServerInterceptor {
   private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -35,7 +35,8 @@ public final class RateInterceptor implements ServerInterceptor {
 
   /**
    * @param rate returns the current limit; 0: none
-   * @param waitingBytesMax size of the waiting requests from which further ones are refused; they hold shared memory
+   * @param waitingBytesMax size of the waiting requests from which further ones are refused; they
+   *     hold shared memory
    */
   public RateInterceptor(LongSupplier rate, long waitingBytesMax) {
     this.rate = rate;

@@ -11,10 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to a large range in encoded parts, each a {@code RangeResponse}. By protobuf's rules, the concatenated
- * parts are one message whose repeated field contains the keys of all parts. So the response needs memory for one copy
- * of its data, and each part is dropped after it was read. It holds its memory until {@link #close}. Built by one
- * thread at a time, then read once.
+ * The response to a large range in encoded parts, each a {@code RangeResponse}. By protobuf's
+ * rules, the concatenated parts are one message whose repeated field contains the keys of all
+ * parts. So the response needs memory for one copy of its data, and each part is dropped after it
+ * was read. It holds its memory until {@link #close}. Built by one thread at a time, then read
+ * once.
  *
  * @deprecated the gateway no longer holds large responses in memory, and does not use this class
  */

@@ -13,8 +13,8 @@ import io.quorate.proto.etcd.RangeResponse;
 import java.io.InputStream;
 
 /**
- * etcd's Range method, whose response is a {@link RangeResponse} or an {@link EncodedRange}. Clients see no difference.
- * Stateless.
+ * etcd's Range method, whose response is a {@link RangeResponse} or an {@link EncodedRange}.
+ * Clients see no difference. Stateless.
  *
  * @deprecated the gateway does not use this class
  */

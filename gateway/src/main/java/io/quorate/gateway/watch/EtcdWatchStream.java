@@ -7,6 +7,7 @@ import io.quorate.auth.AuthError;
 import io.quorate.client.RefusedException;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryPool;
@@ -29,9 +30,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One stream of etcd's Watch service. It maps the client's watch ids to watches of the SDK. Owned by its call. Requests
- * arrive on I/O threads and updates on the SDK's callback threads. This object's lock guards everything, and nothing
- * blocks.
+ * One stream of etcd's Watch service. It maps the client's watch ids to watches of the SDK. Owned
+ * by its call. Requests arrive on I/O threads and updates on the SDK's callback threads. This
+ * object's lock guards everything, and nothing blocks.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
@@ -53,7 +54,10 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   /** Watches that request their next update when the stream is ready. */
   private final Deque<ServedWatch> awaitingDemand = new ArrayDeque<>();
 
-  /** Watches whose events wait for a progress notification, with the limit at that time and their size. */
+  /**
+   * Watches whose events wait for a progress notification, with the limit at that time and their
+   * size.
+   */
   private final List<ServedWatch> held = new ArrayList<>();
 
   private long heldAt;
@@ -90,7 +94,10 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     call.setOnCloseHandler(this::end);
   }
 
-  /** Runs a task under the stream's lock, and then everything that has become possible. Does nothing after the end. */
+  /**
+   * Runs a task under the stream's lock, and then everything that has become possible. Does nothing
+   * after the end.
+   */
   synchronized void locked(Runnable task) {
     if (over) {
       return;
@@ -148,13 +155,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   private <T> void after(CompletableFuture<T> step, Consumer<T> then) {
-    var unused = step.whenComplete((result, failure) -> locked(() -> {
-      if (failure == null) {
-        then.accept(result);
-      } else {
-        fail(failure);
-      }
-    }));
+    Futures.onComplete(
+        step,
+        (result, failure) -> locked(() -> {
+          if (failure == null) {
+            then.accept(result);
+          } else {
+            fail(failure);
+          }
+        }));
   }
 
   // ------------------------------------------------------------------ Create and cancel
@@ -209,7 +218,10 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
         .build());
   }
 
-  /** Starts a watch. Without a start revision it receives exactly the events after the revision in this header. */
+  /**
+   * Starts a watch. Without a start revision it receives exactly the events after the revision in
+   * this header.
+   */
   private void begin(ServedWatch watch, long now) {
     sender.send(response(watch.id(), now).setCreated(true).build());
     if (watch.isClosed()) {

@@ -1,5 +1,6 @@
 package io.quorate.gateway.watch;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
@@ -8,18 +9,23 @@ import io.quorate.memory.UnreadAnswerTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the memory of a large response of one watch stream until it is written. Without it, one large value for many streams
- * would be copied into the buffers of all their connections at once. Guarded by the lock of its stream.
+ * Holds the memory of a large response of one watch stream until it is written. Without it, one
+ * large value for many streams would be copied into the buffers of all their connections at once.
+ * Guarded by the lock of its stream.
  */
 final class LargeEventMemory {
   /** After this time the events are read again, and wait anew. */
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
-  /** Time for which granted memory is kept for the events that were dropped. Their watch may have ended. */
+  /**
+   * Time for which granted memory is kept for the events that were dropped. Their watch may have
+   * ended.
+   */
   private static final Duration CLAIM_TIME = Duration.ofSeconds(3);
 
   private final MemoryPool pool;
@@ -45,7 +51,10 @@ final class LargeEventMemory {
     this.locked = locked;
   }
 
-  /** Reserves memory for events that are sent now. Otherwise the caller must drop them, and read them again after the wait. */
+  /**
+   * Reserves memory for events that are sent now. Otherwise the caller must drop them, and read
+   * them again after the wait.
+   */
   boolean holdOrWait(long bytes) {
     long wanted = Math.min(bytes, pool.limit());
     if (waiting) {
@@ -58,9 +67,10 @@ final class LargeEventMemory {
       return true;
     }
     waiting = true;
-    var unused = reservation
-        .await(wanted, LONG_WAIT)
-        .whenCompleteAsync((granted, failure) -> locked.execute(this::endWait));
+    Futures.onComplete(
+        reservation.await(wanted, LONG_WAIT),
+        ForkJoinPool.commonPool(),
+        (granted, failure) -> locked.execute(this::endWait));
     return false;
   }
 

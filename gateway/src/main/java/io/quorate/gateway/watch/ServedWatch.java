@@ -5,6 +5,7 @@ import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
@@ -16,9 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of an {@link EtcdWatchStream}: turns the updates of a watch of the SDK into responses. It has at most one
- * unsent update, and requests the next one when the stream is ready. A revision that arrives in fragments is collected
- * in a {@link LargeMessage}, since a client must receive all of it or nothing. The stream's lock guards all fields.
+ * One watch of an {@link EtcdWatchStream}: turns the updates of a watch of the SDK into responses.
+ * It has at most one unsent update, and requests the next one when the stream is ready. A revision
+ * that arrives in fragments is collected in a {@link LargeMessage}, since a client must receive all
+ * of it or nothing. The stream's lock guards all fields.
  */
 final class ServedWatch implements WatchListener {
   /** Estimated heap of a watch with that of the SDK, without its keys. */
@@ -85,7 +87,10 @@ final class ServedWatch implements WatchListener {
     return closed;
   }
 
-  /** Requests the next update. Starts the SDK's watch after the last sent revision if it is not running. */
+  /**
+   * Requests the next update. Starts the SDK's watch after the last sent revision if it is not
+   * running.
+   */
   void requestUpdate() {
     if (closed) {
       return;
@@ -231,17 +236,18 @@ final class ServedWatch implements WatchListener {
   private void store(LargeRevision revision, List<WatchEvent> taken, boolean last) {
     revision.storing = true;
     WatchResponse common = stream.response(id, revision.revision).build();
-    var unused = CompletableFuture.completedFuture(revision.events)
-        .thenAcceptAsync(
-            message -> {
-              WatchResponses.parts(taken, LargeMessage.PART_BYTES)
-                  .forEach(part -> message.add(part.build()));
-              if (last && !request.getFragment()) {
-                message.add(common);
-              }
-            },
-            revision.events.executor())
-        .whenComplete((done, failure) -> stream.locked(() -> {
+    Futures.onComplete(
+        CompletableFuture.completedFuture(revision.events)
+            .thenAcceptAsync(
+                message -> {
+                  WatchResponses.parts(taken, LargeMessage.PART_BYTES)
+                      .forEach(part -> message.add(part.build()));
+                  if (last && !request.getFragment()) {
+                    message.add(common);
+                  }
+                },
+                revision.events.executor()),
+        (done, failure) -> stream.locked(() -> {
           revision.storing = false;
           revision.complete = last;
           stored(revision, failure);

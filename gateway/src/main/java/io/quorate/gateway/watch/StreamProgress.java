@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Decides when a stream of watches answers a progress request. The notified revision is at least every revision that
- * was sent on the stream before, and no watch sends an event at or below it afterwards. Pure. Not thread-safe.
+ * Decides when a stream of watches answers a progress request. The notified revision is at least
+ * every revision that was sent on the stream before, and no watch sends an event at or below it
+ * afterwards. Pure. Not thread-safe.
  *
  * @param <W> a watch
  */
@@ -21,7 +22,10 @@ import java.util.function.LongConsumer;
  * caller ends a hold after a timeout, because a region that is down must not stop the other watches.
  */
 final class StreamProgress<W> {
-  /** Maximum number of pending requests. Beyond it the oldest is dropped, as in etcd while a watch lags. */
+  /**
+   * Maximum number of pending requests. Beyond it the oldest is dropped, as in etcd while a watch
+   * lags.
+   */
   private static final int REQUESTS_MAX = 16;
 
   /** Revision up to which each watch has sent all events. */
@@ -57,7 +61,10 @@ final class StreamProgress<W> {
     behind.remove(watch);
   }
 
-  /** Records the revision of an event, creation or notification that was sent. A client may resume after it. */
+  /**
+   * Records the revision of an event, creation or notification that was sent. A client may resume
+   * after it.
+   */
   void sent(long revision) {
     newest = Math.max(newest, revision);
   }

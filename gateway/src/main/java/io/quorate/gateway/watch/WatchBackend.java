@@ -8,9 +8,15 @@ import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import java.util.concurrent.CompletableFuture;
 
-/** The cluster, the clock and the disk, as an {@link EtcdWatchStream} uses them. Thread-safe. Never blocks. */
+/**
+ * The cluster, the clock and the disk, as an {@link EtcdWatchStream} uses them. Thread-safe. Never
+ * blocks.
+ */
 interface WatchBackend {
-  /** Starts the watch for a request at a revision, with a demand of one update. Large revisions arrive in fragments. */
+  /**
+   * Starts the watch for a request at a revision, with a demand of one update. Large revisions
+   * arrive in fragments.
+   */
   WatchSubscription watch(
       KeyRange range, WatchCreateRequest request, long start, WatchListener listener);
 

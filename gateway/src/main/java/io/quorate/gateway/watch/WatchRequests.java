@@ -8,7 +8,10 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
 import java.time.Duration;
 
-/** Converts etcd's watch requests to those of the SDK (etcd server/etcdserver/api/v3rpc/watch.go). Stateless. */
+/**
+ * Converts etcd's watch requests to those of the SDK (etcd server/etcdserver/api/v3rpc/watch.go).
+ * Stateless.
+ */
 final class WatchRequests {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 

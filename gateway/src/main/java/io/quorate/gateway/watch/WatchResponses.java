@@ -9,7 +9,10 @@ import java.util.List;
 
 /** Converts the SDK's watch events to etcd's. Stateless. */
 final class WatchResponses {
-  /** Maximum size of a response fragment: etcd's request size limit, so that default clients accept each part. */
+  /**
+   * Maximum size of a response fragment: etcd's request size limit, so that default clients accept
+   * each part.
+   */
   private static final int FRAGMENT_BYTES = 3 << 19;
 
   private WatchResponses() {}

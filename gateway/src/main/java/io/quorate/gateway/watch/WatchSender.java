@@ -1,6 +1,7 @@
 package io.quorate.gateway.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.MessagePart;
@@ -18,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the responses of one stream of etcd's Watch service in order, and counts the memory of those that wait. The
- * fragments of a response follow each other directly, since etcd's Go client drops other responses between them. Owned
- * by its {@link EtcdWatchStream}, whose lock guards it.
+ * Sends the responses of one stream of etcd's Watch service in order, and counts the memory of
+ * those that wait. The fragments of a response follow each other directly, since etcd's Go client
+ * drops other responses between them. Owned by its {@link EtcdWatchStream}, whose lock guards it.
  */
 final class WatchSender {
   /** A large revision that is sent as fragments with these common fields. */
@@ -36,7 +37,10 @@ final class WatchSender {
   private final Executor locked;
   private final Consumer<Throwable> onFailure;
 
-  /** Responses and fragmented responses, from the first fragmented one that has not been sent completely. */
+  /**
+   * Responses and fragmented responses, from the first fragmented one that has not been sent
+   * completely.
+   */
   private final Deque<Object> queue = new ArrayDeque<>();
 
   private final List<LargeMessage> large = new ArrayList<>();
@@ -73,7 +77,10 @@ final class WatchSender {
     return isReady() && !largeEvents.isWaiting();
   }
 
-  /** Returns whether events can be sent: they are few and the stream is ready, or there is memory for them. */
+  /**
+   * Returns whether events can be sent: they are few and the stream is ready, or there is memory
+   * for them.
+   */
   boolean tryReserve(long bytes) {
     if (isReady()) {
       return bytes <= BUFFERED_BYTES || largeEvents.holdOrWait(bytes);
@@ -121,10 +128,10 @@ final class WatchSender {
     }
     if (queue.peek() instanceof Fragments fragments && !reading && call.isReady()) {
       reading = true;
-      var unused = CompletableFuture.completedFuture(fragments)
-          .thenApplyAsync(WatchSender::next, fragments.events().executor())
-          .whenComplete((fragment, failure) ->
-              locked.execute(() -> sendFragment(fragments, fragment, failure)));
+      Futures.onComplete(
+          CompletableFuture.completedFuture(fragments)
+              .thenApplyAsync(WatchSender::next, fragments.events().executor()),
+          (fragment, failure) -> locked.execute(() -> sendFragment(fragments, fragment, failure)));
     }
     if (isReady()) {
       largeEvents.onWritten();
@@ -133,7 +140,10 @@ final class WatchSender {
     }
   }
 
-  /** Returns the next fragments: one for each part, since two parts together may be too large for the client. */
+  /**
+   * Returns the next fragments: one for each part, since two parts together may be too large for
+   * the client.
+   */
   private static List<WatchResponse> next(Fragments fragments) {
     List<WatchResponse> next = new ArrayList<>();
     List<MessagePart> parts = fragments.events().next();

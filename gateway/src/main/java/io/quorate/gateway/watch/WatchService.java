@@ -24,7 +24,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * etcd's Watch service over any number of regions. Owned by a gateway. Streams arrive on I/O threads and never block.
+ * etcd's Watch service over any number of regions. Owned by a gateway. Streams arrive on I/O
+ * threads and never block.
  */
 public final class WatchService implements WatchBackend {
   private final QuorateClient client;

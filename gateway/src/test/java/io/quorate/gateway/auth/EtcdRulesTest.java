@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 class EtcdRulesTest {
   private static final ByteString DEPLOY = ByteString.copyFromUtf8("deploy");
 
-  /** Rules of a user who may read the lock waiters of {@code deploy}, and may write only the key of lease 0x1f and {@code inbox}. */
+  /**
+   * Rules of a user who may read the lock waiters of {@code deploy}, and may write only the key of
+   * lease 0x1f and {@code inbox}.
+   */
   private final EtcdRules rules = new EtcdRules(
       new PermissionChecker(new AuthImage(
           1,

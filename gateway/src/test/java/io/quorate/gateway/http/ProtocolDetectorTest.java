@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Checks how a connection is detected as gRPC or HTTP, and that the detector is removed afterwards. */
+/**
+ * Checks how a connection is detected as gRPC or HTTP, and that the detector is removed afterwards.
+ */
 class ProtocolDetectorTest {
   /** Result of a channel without a timer. */
   private static final long NO_TIMER = -1;
@@ -31,8 +33,8 @@ class ProtocolDetectorTest {
   }
 
   /**
-   * Regression found by {@code EtcdFuzzIT}: a timer that was not cancelled kept the memory of a connection for 30
-   * seconds after its end.
+   * Regression found by {@code EtcdFuzzIT}: a timer that was not cancelled kept the memory of a
+   * connection for 30 seconds after its end.
    */
   @Test
   void knownResultNeedsNoTimer() {

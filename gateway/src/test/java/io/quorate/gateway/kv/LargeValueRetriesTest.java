@@ -16,7 +16,10 @@ class LargeValueRetriesTest {
         task.run();
       });
 
-  /** Returns the attempts of a get that always fails, while other gets receive responses of this size. */
+  /**
+   * Returns the attempts of a get that always fails, while other gets receive responses of this
+   * size.
+   */
   private int attempts(int otherBytes, RuntimeException failure, boolean cancelled) {
     AtomicInteger attempts = new AtomicInteger();
     CompletableFuture<String> result = retries.read(

@@ -38,9 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One stream with one or many watches, while writes never pause. Watches lag, the client reads slowly, memory runs out,
- * and large revisions arrive in fragments. Each watch must receive its history once, in complete revisions. A progress
- * revision must be at least every event before it and below every event after it.
+ * One stream with one or many watches, while writes never pause. Watches lag, the client reads
+ * slowly, memory runs out, and large revisions arrive in fragments. Each watch must receive its
+ * history once, in complete revisions. A progress revision must be at least every event before it
+ * and below every event after it.
  */
 class EtcdWatchStreamSimulation {
   private static final int KEYS = 12;

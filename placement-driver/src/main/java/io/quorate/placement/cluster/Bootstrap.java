@@ -3,7 +3,8 @@ package io.quorate.placement.cluster;
 import java.util.List;
 
 /**
- * Creates all first regions at once. It is rejected if regions exist, or if ids were allocated since it was planned.
+ * Creates all first regions at once. It is rejected if regions exist, or if ids were allocated
+ * since it was planned.
  *
  * @param idsBefore last allocated id when the bootstrap was planned
  * @param idsAfter last allocated id after the bootstrap

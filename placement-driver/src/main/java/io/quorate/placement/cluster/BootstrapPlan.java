@@ -16,7 +16,8 @@ public final class BootstrapPlan {
   private BootstrapPlan() {}
 
   /**
-   * Splits the user keyspace at the keys and distributes replicas and leaders round-robin over the stores.
+   * Splits the user keyspace at the keys and distributes replicas and leaders round-robin over the
+   * stores.
    *
    * @param splitKeys valid according to {@link #checkSplitKeys}; n keys give n + 1 regions
    * @param stores at least one

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Creates, changes, renames, drops or replaces a namespace. A drop only removes its record: each store deletes the keys of the regions
- * that have none, so no crash can interrupt it.
+ * Creates, changes, renames, drops or replaces a namespace. A drop only removes its record: each
+ * store deletes the keys of the regions that have none, so no crash can interrupt it.
  *
  * @param request without its envelope
  * @param unusedId the first id that has no region yet
@@ -80,7 +80,10 @@ public record ChangeNamespace(ChangeNamespaceRequest request, int unusedId, long
             .build());
   }
 
-  /** Settings that are reset leave no trace, so a copy of them needs no higher feature level than before. */
+  /**
+   * Settings that are reset leave no trace, so a copy of them needs no higher feature level than
+   * before.
+   */
   private static NamespaceSettings.Builder withoutDefaults(NamespaceSettings.Builder settings) {
     if (settings.getStorageQuotaBytes() == 0) {
       settings.clearStorageQuotaBytes();

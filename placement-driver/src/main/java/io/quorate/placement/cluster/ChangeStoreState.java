@@ -4,8 +4,8 @@ import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 
 /**
- * Changes the administrative state of a store: draining, maintenance, in service or retired. A store can be retired
- * only when it is draining and has no replicas.
+ * Changes the administrative state of a store: draining, maintenance, in service or retired. A
+ * store can be retired only when it is draining and has no replicas.
  *
  * @param from state that the proposer has seen; the change is rejected if the current state differs
  * @param to new state

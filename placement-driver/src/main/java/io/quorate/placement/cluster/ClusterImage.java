@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The persistent cluster state of PD. Every member builds the same state by replaying the same log records. Heartbeat
- * data and region leaders are not part of it. Immutable.
+ * The persistent cluster state of PD. Every member builds the same state by replaying the same log
+ * records. Heartbeat data and region leaders are not part of it. Immutable.
  *
  * @param clusterId 0 until the cluster is created
  * @param featureLevel 0 until then; never decreases
@@ -25,13 +25,14 @@ import java.util.function.Consumer;
  * @param lastId last id assigned to a region or replica
  * @param marks cluster-wide revisions
  * @param stores every store that ever joined
- * @param regions newest known descriptors. After the bootstrap they cover the user keyspace, except while a split or
- *     merge is only partly reported.
+ * @param regions newest known descriptors. After the bootstrap they cover the user keyspace, except
+ *     while a split or merge is only partly reported.
  * @param founding the first regions as they were created; empty before the bootstrap
  * @param planning what administrators configured for the schedulers
  * @param history GC barriers and the times of revisions
  * @param auth users and roles
- * @param namespaces the compacted revision, the barriers and the users above are those of {@code default}
+ * @param namespaces the compacted revision, the barriers and the users above are those of
+ *     {@code default}
  * @param servers the members of etcd's API
  */
 public record ClusterImage(
@@ -54,8 +55,8 @@ public record ClusterImage(
    * @param bound upper bound of all assigned revisions
    * @param compacted compacted revision: every store refuses reads below it
    * @param auth revision of the users and roles
-   * @param termBase added to the terms in oracle responses, so that they exceed all terms from before a loss and
-   *     rebuild of PD's data; 0 if there was no rebuild
+   * @param termBase added to the terms in oracle responses, so that they exceed all terms from
+   *     before a loss and rebuild of PD's data; 0 if there was no rebuild
    */
   public record Marks(long bound, long compacted, long auth, long termBase) {
     public Marks(long bound, long compacted, long auth) {
@@ -114,7 +115,10 @@ public record ClusterImage(
         ServerTable.getDefaultInstance());
   }
 
-  /** Returns the state with the compacted revision, the barriers and the users of a namespace, and no namespaces within it. */
+  /**
+   * Returns the state with the compacted revision, the barriers and the users of a namespace, and
+   * no namespaces within it.
+   */
   public ClusterImage in(int namespace) {
     if (namespace == NamespaceKeys.DEFAULT) {
       return this;
@@ -139,8 +143,8 @@ public record ClusterImage(
   }
 
   /**
-   * Returns an immutable sorted map, without a copy if the map already is one. The order matters: replay iterates over
-   * these maps and must produce the same messages on every member.
+   * Returns an immutable sorted map, without a copy if the map already is one. The order matters:
+   * replay iterates over these maps and must produce the same messages on every member.
    */
   private static <K extends Comparable<K>, V> SortedMap<K, V> frozen(SortedMap<K, V> map) {
     return map.getClass() == FROZEN ? map : Collections.unmodifiableSortedMap(new TreeMap<>(map));

@@ -1,8 +1,8 @@
 package io.quorate.placement.cluster;
 
 /**
- * Raises the compacted revision. After this record is applied, every store refuses reads below it, because every oracle
- * response carries it.
+ * Raises the compacted revision. After this record is applied, every store refuses reads below it,
+ * because every oracle response carries it.
  *
  * @param revision the proposer has checked that it was assigned
  * @param nonce identifies the request; 0: none. A retry receives the first result.

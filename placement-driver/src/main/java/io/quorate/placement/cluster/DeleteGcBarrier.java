@@ -5,8 +5,8 @@ import io.quorate.placement.history.GcBarrier;
 /**
  * Deletes a GC barrier that its owner released or that expired.
  *
- * @param renewals number of renewals when the barrier expired, so that a renewal in the meantime keeps it; -1 for a
- *     release
+ * @param renewals number of renewals when the barrier expired, so that a renewal in the meantime
+ *     keeps it; -1 for a release
  */
 public record DeleteGcBarrier(String name, long renewals) implements PlacementRecord {
   public static final long RELEASED = -1;

@@ -8,8 +8,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Decides when the cluster's feature level rises: when every placement driver and every store has reported that it supports a higher
- * one. A process that has not reported counts as one that does not, also while it is down: it may return with an older build. Pure.
+ * Decides when the cluster's feature level rises: when every placement driver and every store has
+ * reported that it supports a higher one. A process that has not reported counts as one that does
+ * not, also while it is down: it may return with an older build. Pure.
  */
 public final class FeatureLevelRule {
   private FeatureLevelRule() {}

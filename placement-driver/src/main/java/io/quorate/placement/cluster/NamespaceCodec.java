@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Encodes the records and the state of namespaces as a part of the format of {@link PlacementCodec}. Stateless. */
+/**
+ * Encodes the records and the state of namespaces as a part of the format of
+ * {@link PlacementCodec}. Stateless.
+ */
 final class NamespaceCodec {
   private static final byte CHANGE = 1;
   private static final byte IN_NAMESPACE = 2;

@@ -45,7 +45,8 @@ public record Namespaces(NamespaceTable table, Map<Integer, Content> contents, L
   }
 
   /**
-   * Returns the namespaces of a cluster whose PD data was lost. They have no port and no users, so only an operator reaches them.
+   * Returns the namespaces of a cluster whose PD data was lost. They have no port and no users, so
+   * only an operator reaches them.
    *
    * @param bound above every revision, and so above every GC safe point of their regions
    * @param noUsers newer than every copy of the lost users

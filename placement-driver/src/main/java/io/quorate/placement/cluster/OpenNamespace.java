@@ -3,7 +3,8 @@ package io.quorate.placement.cluster;
 import io.quorate.proto.NamespaceInfo;
 
 /**
- * Opens a namespace that has replaced another one. The compaction tells the watchers of the old one to list again.
+ * Opens a namespace that has replaced another one. The compaction tells the watchers of the old one
+ * to list again.
  *
  * @param compacted above every revision at which such a watcher can continue
  */

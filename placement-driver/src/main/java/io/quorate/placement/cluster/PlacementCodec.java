@@ -30,8 +30,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes log records and snapshots of the cluster state: format number, type, body, and a CRC-32C of everything before
- * it. Unknown formats and corrupt data are rejected with an error that names the cause. Stateless.
+ * Encodes log records and snapshots of the cluster state: format number, type, body, and a CRC-32C
+ * of everything before it. Unknown formats and corrupt data are rejected with an error that names
+ * the cause. Stateless.
  */
 public final class PlacementCodec {
   /** Format number of everything that this build writes. */

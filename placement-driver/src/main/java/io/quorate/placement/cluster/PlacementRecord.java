@@ -1,8 +1,9 @@
 package io.quorate.placement.cluster;
 
 /**
- * A record in PD's log. Each type contains the rule that applies it. The rules depend only on the cluster state, so
- * every member reaches the same state. They check again what the proposer assumed, since the state may have changed.
+ * A record in PD's log. Each type contains the rule that applies it. The rules depend only on the
+ * cluster state, so every member reaches the same state. They check again what the proposer
+ * assumed, since the state may have changed.
  */
 public sealed interface PlacementRecord
     permits InitCluster,

@@ -1,8 +1,8 @@
 package io.quorate.placement.cluster;
 
 /**
- * Raises the cluster's feature level for good. Builds that do not support the level cannot read this record, so it is proposed only
- * when all processes support it ({@link FeatureLevelRule}).
+ * Raises the cluster's feature level for good. Builds that do not support the level cannot read
+ * this record, so it is proposed only when all processes support it ({@link FeatureLevelRule}).
  *
  * @param level above the present one
  */

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Registers a new store or updates the addresses of a known one. A store without an id receives the next one. If its
- * first response was lost, the same incarnation receives the same id again.
+ * Registers a new store or updates the addresses of a known one. A store without an id receives the
+ * next one. If its first response was lost, the same incarnation receives the same id again.
  *
  * @param store the id is {@link StoreId#NONE} for a new store; the state is ignored
  */

@@ -3,8 +3,8 @@ package io.quorate.placement.cluster;
 import io.quorate.placement.history.GcBarrier;
 
 /**
- * Renews a GC barrier for its full time to live. It is a log record so that every later leader also counts the time
- * from the renewal.
+ * Renews a GC barrier for its full time to live. It is a log record so that every later leader also
+ * counts the time from the renewal.
  */
 public record RenewGcBarrier(String name) implements PlacementRecord {
   @Override

@@ -11,8 +11,8 @@ import io.quorate.model.StoreId;
 import java.util.List;
 
 /**
- * Restores the identity of a cluster whose PD data was lost, from what its stores know. Accepted only by a new PD
- * group. It contains no regions: their leaders report them.
+ * Restores the identity of a cluster whose PD data was lost, from what its stores know. Accepted
+ * only by a new PD group. It contains no regions: their leaders report them.
  *
  * @param clusterId id of the lost cluster
  * @param lastStoreId not below any assigned store id
@@ -45,7 +45,10 @@ public record RestoreCluster(
     this(clusterId, featureLevel, lastStoreId, lastId, marks, stores, 0);
   }
 
-  /** Returns the record with the namespaces up to this id. One of them proves that the cluster had their feature level. */
+  /**
+   * Returns the record with the namespaces up to this id. One of them proves that the cluster had
+   * their feature level.
+   */
   public RestoreCluster withNamespaces(int last) {
     long level = last == 0 ? featureLevel : Math.max(featureLevel, Protocol.NAMESPACES);
     return new RestoreCluster(clusterId, level, lastStoreId, lastId, marks, stores, last);
@@ -62,8 +65,8 @@ public record RestoreCluster(
   }
 
   /**
-   * Returns a placeholder for the first regions. With it the cluster counts as bootstrapped, so no store is told to
-   * create empty regions.
+   * Returns a placeholder for the first regions. With it the cluster counts as bootstrapped, so no
+   * store is told to create empty regions.
    */
   List<BootstrapRegion> founding() {
     StoreId first = new StoreId(1);

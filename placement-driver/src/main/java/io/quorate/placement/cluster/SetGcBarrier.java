@@ -3,8 +3,8 @@ package io.quorate.placement.cluster;
 import io.quorate.placement.history.GcBarrier;
 
 /**
- * Creates a GC barrier. Versions that are readable at or above the compacted revision were never removed. So a barrier
- * that is not below it protects complete data.
+ * Creates a GC barrier. Versions that are readable at or above the compacted revision were never
+ * removed. So a barrier that is not below it protects complete data.
  */
 public record SetGcBarrier(GcBarrier gcBarrier) implements PlacementRecord {
   @Override

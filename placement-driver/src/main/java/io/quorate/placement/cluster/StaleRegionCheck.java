@@ -4,8 +4,8 @@ import io.quorate.model.RegionDescriptor;
 import java.util.Optional;
 
 /**
- * Decides which of two overlapping region descriptors is newer: the higher version owns the keys, as in TiKV's PD
- * (core/region.go). Stateless.
+ * Decides which of two overlapping region descriptors is newer: the higher version owns the keys,
+ * as in TiKV's PD (core/region.go). Stateless.
  */
 public final class StaleRegionCheck {
   private StaleRegionCheck() {}

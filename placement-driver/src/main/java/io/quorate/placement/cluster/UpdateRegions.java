@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Updates regions whose range or members changed according to their heartbeats. {@link StaleRegionCheck} decides about
- * each region separately.
+ * Updates regions whose range or members changed according to their heartbeats.
+ * {@link StaleRegionCheck} decides about each region separately.
  *
  * @param regions in the order in which they were reported
  */

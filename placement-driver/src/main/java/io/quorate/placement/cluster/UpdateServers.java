@@ -3,8 +3,8 @@ package io.quorate.placement.cluster;
 import io.quorate.proto.ServerTable;
 
 /**
- * Replaces the table of servers. The leader decides a change from heartbeats, which are not in the log. So the record only checks that
- * the table has not changed since.
+ * Replaces the table of servers. The leader decides a change from heartbeats, which are not in the
+ * log. So the record only checks that the table has not changed since.
  */
 public record UpdateServers(ServerTable table) implements PlacementRecord {
   @Override

@@ -1,6 +1,6 @@
 /**
- * The persistent cluster state, the log records that change it, and the plan of the first regions. Deterministic,
- * without threads, clocks, sockets or files.
+ * The persistent cluster state, the log records that change it, and the plan of the first regions.
+ * Deterministic, without threads, clocks, sockets or files.
  */
 @Internal
 @NullMarked

@@ -1,8 +1,8 @@
 package io.quorate.placement.history;
 
 /**
- * Keeps a revision readable for its owner: the GC safe point does not pass it. Immutable; part of the persistent
- * cluster state.
+ * Keeps a revision readable for its owner: the GC safe point does not pass it. Immutable; part of
+ * the persistent cluster state.
  *
  * @param name unique, chosen by the owner
  * @param owner who holds the barrier and why; for display only

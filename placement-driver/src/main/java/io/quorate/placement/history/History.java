@@ -18,7 +18,9 @@ public record History(SortedMap<String, GcBarrier> gcBarriers, TimeMap times, lo
     gcBarriers = Collections.unmodifiableSortedMap(new TreeMap<>(gcBarriers));
   }
 
-  /** Returns the GC safe point: the compacted revision or the lowest barrier, whichever is lower. */
+  /**
+   * Returns the GC safe point: the compacted revision or the lowest barrier, whichever is lower.
+   */
   public long floor(long compacted) {
     return gcBarriers.values().stream().mapToLong(GcBarrier::revision).reduce(compacted, Math::min);
   }

@@ -5,8 +5,8 @@ package io.quorate.placement.history;
  *
  * @param retention how much history automatic compaction keeps
  * @param sampleMillis interval between two samples of age and revision
- * @param noteMillis interval between two samples that are written to PD's log; a change of leader loses the samples
- *     since the last one
+ * @param noteMillis interval between two samples that are written to PD's log; a change of leader
+ *     loses the samples since the last one
  * @param lookMillis interval between two checks for an automatic compaction
  * @param usersMayCompact whether every authenticated user may compact; otherwise only root may
  */
@@ -32,8 +32,8 @@ public record HistoryLimits(
   }
 
   /**
-   * Samples once a second. Writes to the log and checks the retention every twentieth of the retention time, between
-   * one second and one minute.
+   * Samples once a second. Writes to the log and checks the retention every twentieth of the
+   * retention time, between one second and one minute.
    */
   public static HistoryLimits of(Retention retention) {
     long part = retention.mode() == Retention.Mode.PERIODIC ? retention.amount() / 20 : 10_000;

@@ -36,8 +36,8 @@ public record Retention(Mode mode, long amount) {
    * Parses the settings.
    *
    * @param mode {@code periodic} or {@code revision}
-   * @param retention a number of revisions, or a time such as {@code 30s}, {@code 5m}, {@code 1h}. A time without a
-   *     unit is in hours, as in etcd. {@code 0} disables automatic compaction.
+   * @param retention a number of revisions, or a time such as {@code 30s}, {@code 5m}, {@code 1h}.
+   *     A time without a unit is in hours, as in etcd. {@code 0} disables automatic compaction.
    */
   public static Retention parse(String mode, String retention) {
     String amount = retention.strip();

@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the cluster's age, recent samples and the expiry of GC barriers during one term of PD's leader. Every new
- * leader starts from the log. So each barrier gets its full time to live again, and the age continues from the last
- * logged sample. Callers pass the time. Not thread-safe.
+ * Tracks the cluster's age, recent samples and the expiry of GC barriers during one term of PD's
+ * leader. Every new leader starts from the log. So each barrier gets its full time to live again,
+ * and the age continues from the last logged sample. Callers pass the time. Not thread-safe.
  */
 public final class RetentionTracker {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** Interval between two logged samples without new revisions. The times to live of keys need the cluster's age. */
+  /**
+   * Interval between two logged samples without new revisions. The times to live of keys need the
+   * cluster's age.
+   */
   private static final long IDLE_NOTE_MILLIS = 300_000;
 
   private record Watched(long renewals, long sinceNanos) {}
@@ -73,17 +76,15 @@ public final class RetentionTracker {
     }
   }
 
-  /**
-   * @deprecated use {@link #sample(TimeMap.Sample)}
-   */
+  /** @deprecated use {@link #sample(TimeMap.Sample)} */
   @Deprecated
   public void sample(TimeMap.Sample now, long compacted) {
     sample(now);
   }
 
   /**
-   * Returns the next change for the log. It counts as done and becomes due again after its interval. So a caller that
-   * writes one record at a time gets to every change soon.
+   * Returns the next change for the log. It counts as done and becomes due again after its
+   * interval. So a caller that writes one record at a time gets to every change soon.
    */
   public Optional<Due> due(History history, TimeMap.Sample now, long compacted, long nowNanos) {
     if (now.age() - checkedAge >= limits.lookMillis()) {

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maps times to revisions by samples in ascending order. Older samples are thinned out: the distance between two
- * neighbours is at most a fixed part of their age. Immutable.
+ * Maps times to revisions by samples in ascending order. Older samples are thinned out: the
+ * distance between two neighbours is at most a fixed part of their age. Immutable.
  *
- * <p>Time is the cluster's age: the sum of what PD's leaders measured with their monotonic clocks, one after the other.
- * It never decreases and never runs ahead of real time. Without a leader it does not advance. So retention by age keeps
- * history longer, never shorter, and does not depend on wall clocks.
+ * <p>Time is the cluster's age: the sum of what PD's leaders measured with their monotonic clocks,
+ * one after the other. It never decreases and never runs ahead of real time. Without a leader it
+ * does not advance. So retention by age keeps history longer, never shorter, and does not depend on
+ * wall clocks.
  */
 public record TimeMap(List<Sample> samples) {
   public static final TimeMap EMPTY = new TimeMap(List.of());
@@ -58,14 +59,18 @@ public record TimeMap(List<Sample> samples) {
   /**
    * Same as {@link #with(Sample)}, and removes samples below the compacted revision.
    *
-   * @deprecated keys with a time to live need the times of compacted revisions; use {@link #with(Sample)}
+   * @deprecated keys with a time to live need the times of compacted revisions; use
+   *     {@link #with(Sample)}
    */
   @Deprecated
   public TimeMap with(Sample sample, long compacted) {
     return new TimeMap(with(sample).since(compacted));
   }
 
-  /** Returns the samples from the last one at or below a revision on. That one shows when the revision became outdated. */
+  /**
+   * Returns the samples from the last one at or below a revision on. That one shows when the
+   * revision became outdated.
+   */
   public List<Sample> since(long revision) {
     int first = 0;
     while (first + 1 < samples.size() && samples.get(first + 1).revision() <= revision) {
@@ -102,7 +107,8 @@ public record TimeMap(List<Sample> samples) {
   }
 
   /**
-   * Returns the last sample for which the test holds, by binary search. The test must hold for a prefix of the samples.
+   * Returns the last sample for which the test holds, by binary search. The test must hold for a
+   * prefix of the samples.
    */
   private static Optional<Sample> last(List<Sample> samples, Test test) {
     int low = 0;

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * Counts the writes of each namespace from the reports of the stores, for a retention by revisions. The revisions themselves also
- * count the writes of the neighbours. Writes that no report shows, such as those before this leader's term, only keep more history.
- * Not thread-safe.
+ * Counts the writes of each namespace from the reports of the stores, for a retention by revisions.
+ * The revisions themselves also count the writes of the neighbours. Writes that no report shows,
+ * such as those before this leader's term, only keep more history. Not thread-safe.
  */
 public final class WriteCounts {
   /** About this many entries are kept for each namespace. */
@@ -53,7 +53,10 @@ public final class WriteCounts {
     counts.headMap(compactTo(counts)).clear();
   }
 
-  /** Returns a revision after which the namespace has at least the retained number of writes; 0 if none is known. */
+  /**
+   * Returns a revision after which the namespace has at least the retained number of writes; 0 if
+   * none is known.
+   */
   public long compactTo(int namespace) {
     return compactTo(writes.getOrDefault(namespace, Collections.emptyNavigableMap()));
   }

@@ -1,6 +1,6 @@
 /**
- * Retention of history: GC barriers, the times of revisions and the rules of automatic compaction. Without threads,
- * clocks or I/O.
+ * Retention of history: GC barriers, the times of revisions and the rules of automatic compaction.
+ * Without threads, clocks or I/O.
  */
 @Internal
 @NullMarked

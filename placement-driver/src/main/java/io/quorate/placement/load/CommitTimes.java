@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Computes the mean time of commits from the sums that stores report since their start. Not thread-safe. */
+/**
+ * Computes the mean time of commits from the sums that stores report since their start. Not
+ * thread-safe.
+ */
 public final class CommitTimes {
   private static final double MICROS = 1_000;
 

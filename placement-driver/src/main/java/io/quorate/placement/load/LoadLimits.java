@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * Bounds of the load history.
  *
- * @param slice time between two recordings; longer than the stores' region heartbeats, so that each has told once
+ * @param slice time between two recordings; longer than the stores' region heartbeats, so that each
+ *     has told once
  * @param recent slices kept as they were recorded
  * @param merged older slices that become one
  * @param older merged slices kept

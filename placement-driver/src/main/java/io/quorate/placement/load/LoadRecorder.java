@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the load of all regions for a day: the last hour in detail, the time before it in longer slices. Its memory does not depend
- * on the number of regions. Without a clock; not thread-safe.
+ * Keeps the load of all regions for a day: the last hour in detail, the time before it in longer
+ * slices. Its memory does not depend on the number of regions. Without a clock; not thread-safe.
  */
 public final class LoadRecorder {
   /** Rows that a viewer gets at most. */

@@ -12,8 +12,8 @@ final class LoadRows {
   private LoadRows() {}
 
   /**
-   * Merges neighbours until at most {@code max} rows are left. Rows with much load stay alone, so a hot region is never hidden among
-   * idle ones.
+   * Merges neighbours until at most {@code max} rows are left. Rows with much load stay alone, so a
+   * hot region is never hidden among idle ones.
    */
   static List<LoadRow> shrink(List<LoadRow> rows, int max) {
     if (rows.size() <= max) {
@@ -49,7 +49,9 @@ final class LoadRows {
     return whole > 0 ? part / whole : 0;
   }
 
-  /** All keys at which a row of one of the lists starts within the range, and the range's own start. */
+  /**
+   * All keys at which a row of one of the lists starts within the range, and the range's own start.
+   */
   static List<Bytes> starts(Collection<List<LoadRow>> lists, KeyRange range) {
     TreeSet<Bytes> starts = new TreeSet<>();
     for (List<LoadRow> rows : lists) {
@@ -60,8 +62,8 @@ final class LoadRows {
   }
 
   /**
-   * Splits rows at further keys. The load of a row is divided evenly among its parts, since nothing is known of how it was
-   * distributed.
+   * Splits rows at further keys. The load of a row is divided evenly among its parts, since nothing
+   * is known of how it was distributed.
    *
    * @param starts ascending; contains the start of every row that lies in the range
    * @return one row for each start

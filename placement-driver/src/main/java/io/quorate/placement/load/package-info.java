@@ -1,4 +1,7 @@
-/** The load of regions over time: bounded in memory, kept by the leading placement driver, lost when it ends. */
+/**
+ * The load of regions over time: bounded in memory, kept by the leading placement driver, lost when
+ * it ends.
+ */
 @Internal
 @NullMarked
 package io.quorate.placement.load;

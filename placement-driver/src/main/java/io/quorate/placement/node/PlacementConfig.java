@@ -29,8 +29,8 @@ import java.util.function.Consumer;
  * @param memberId this member's number in the PD group, 1 to 2^31-1
  * @param listen host:port for everything; port 0 takes a free one, only where this member is alone
  * @param advertise host:port under which others reach it; empty: as it listens
- * @param members all members of the PD group by number, this one included, with host:port; the same for each of them. Empty:
- *     this one alone
+ * @param members all members of the PD group by number, this one included, with host:port; the same
+ *     for each of them. Empty: this one alone
  * @param dataDir made if it is missing
  * @param bootstrapStores stores that must be up before the first regions are made, at least 1
  * @param splitKeys where the first regions end, ascending; n keys make n + 1 regions
@@ -45,10 +45,12 @@ import java.util.function.Consumer;
  * @param keepAlive when the connection of a silent client or store is closed
  * @param space how much of the disk is kept free
  * @param rebuild name of the rebuild that a new data directory is made for; empty for a new cluster
- * @param raftSilence time without a response after which the Raft connection to another member is replaced; 1 s to 10 min
+ * @param raftSilence time without a response after which the Raft connection to another member is
+ *     replaced; 1 s to 10 min
  * @param load bounds of the load history
  * @param tracer makes a span of each request that its caller traces
- * @param rejoin whether a new data directory must join an existing group, as a new member or in place of this member's lost one
+ * @param rejoin whether a new data directory must join an existing group, as a new member or in
+ *     place of this member's lost one
  */
 @Api
 public record PlacementConfig(

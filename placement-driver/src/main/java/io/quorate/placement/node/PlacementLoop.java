@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the periodic tasks of PD's leader: creates the cluster and the first regions, and persists reported region
- * descriptors. Each tick proposes at most one missing record. If a proposal fails, a later tick repeats it; a record
- * that is applied twice has no second effect. Uses one thread.
+ * Runs the periodic tasks of PD's leader: creates the cluster and the first regions, and persists
+ * reported region descriptors. Each tick proposes at most one missing record. If a proposal fails,
+ * a later tick repeats it; a record that is applied twice has no second effect. Uses one thread.
  */
 final class PlacementLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementLoop.class);

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running PD member: data directory, Raft group, and one gRPC port for stores, clients and other members. Only the
- * owning thread may call {@link #start} and {@link #close}.
+ * A running PD member: data directory, Raft group, and one gRPC port for stores, clients and other
+ * members. Only the owning thread may call {@link #start} and {@link #close}.
  *
  * @hidden
  */
@@ -107,12 +107,18 @@ public final class PlacementNode implements AutoCloseable {
         : "";
   }
 
-  /** Describes in one line that the disk is stalled, so that the member takes no part in its group; empty if it is not. */
+  /**
+   * Describes in one line that the disk is stalled, so that the member takes no part in its group;
+   * empty if it is not.
+   */
   public String diskStall() {
     return storage.host().diskStall();
   }
 
-  /** Describes in one line why the member has not caught up with its group since its start; empty if it has. */
+  /**
+   * Describes in one line why the member has not caught up with its group since its start; empty if
+   * it has.
+   */
   public String pendingStartup() {
     return storage.host().pendingStartup();
   }
@@ -134,8 +140,8 @@ public final class PlacementNode implements AutoCloseable {
   /**
    * Starts a member. Returns when it listens, possibly before its group has a leader.
    *
-   * @throws PlacementStartException if the start fails, with a one-line message for the administrator; nothing is left
-   *     running
+   * @throws PlacementStartException if the start fails, with a one-line message for the
+   *     administrator; nothing is left running
    */
   public static PlacementNode start(PlacementConfig config, PlacementParts parts) {
     return start(config, parts, Duration.ZERO);
@@ -144,14 +150,18 @@ public final class PlacementNode implements AutoCloseable {
   /**
    * Starts a member at an address that an existing cluster may still use.
    *
-   * @param foundingDelay how long it listens for such a cluster before it creates one; zero if there can be none
+   * @param foundingDelay how long it listens for such a cluster before it creates one; zero if
+   *     there can be none
    */
   public static PlacementNode start(
       PlacementConfig config, PlacementParts parts, Duration foundingDelay) {
     return start(config, parts, Optional.empty(), foundingDelay);
   }
 
-  /** Starts a member on the ports of a server, which has already decided whether a cluster may be created. */
+  /**
+   * Starts a member on the ports of a server, which has already decided whether a cluster may be
+   * created.
+   */
   public static PlacementNode start(
       PlacementConfig config, PlacementParts parts, SharedPorts ports) {
     return start(config, parts, Optional.of(ports), Duration.ZERO);
@@ -176,7 +186,10 @@ public final class PlacementNode implements AutoCloseable {
     return address;
   }
 
-  /** Takes the members of the group from a server, whose store may reach the leader before this member does. */
+  /**
+   * Takes the members of the group from a server, whose store may reach the leader before this
+   * member does.
+   */
   public void learn(List<MemberStatus> members) {
     addresses.learn(members);
   }
@@ -190,7 +203,10 @@ public final class PlacementNode implements AutoCloseable {
     return group.image();
   }
 
-  /** Reads the term of this member for a request to its leader. Empty unless it is a follower that can complete a majority. */
+  /**
+   * Reads the term of this member for a request to its leader. Empty unless it is a follower that
+   * can complete a majority.
+   */
   public Optional<WitnessedTerm> witness() {
     ClusterImage applied = group.machine().image();
     // The Raft terms of a rebuilt group start again. The base keeps them apart from those of the
@@ -202,7 +218,10 @@ public final class PlacementNode implements AutoCloseable {
         .map(witness -> witness.toWire(applied.marks().termBase()));
   }
 
-  /** Returns the newest revision and the term, as in the oracle's responses, if this member believes that it is the leader. */
+  /**
+   * Returns the newest revision and the term, as in the oracle's responses, if this member believes
+   * that it is the leader.
+   */
   public Optional<RevisionWindow> unconfirmedRevision() {
     long base = group.machine().image().marks().termBase();
     return group
@@ -217,8 +236,8 @@ public final class PlacementNode implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes with the reason if the Raft group fails permanently on this member. The member must
-   * then be closed and its data checked.
+   * Returns a future that completes with the reason if the Raft group fails permanently on this
+   * member. The member must then be closed and its data checked.
    */
   public CompletableFuture<String> failure() {
     return failure.copy();
@@ -254,7 +273,10 @@ public final class PlacementNode implements AutoCloseable {
     }
   }
 
-  /** Hands its leadership over, stops serving, then closes everything below, in bounded time; data stays. */
+  /**
+   * Hands its leadership over, stops serving, then closes everything below, in bounded time; data
+   * stays.
+   */
   @Override
   public void close() {
     if (!parts.isEmpty() && !handOver()) {

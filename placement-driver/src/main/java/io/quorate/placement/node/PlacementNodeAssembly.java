@@ -74,8 +74,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and connects the parts of a PD member. If a part fails, the caller closes those on the stack. Not thread-safe;
- * for a single use.
+ * Opens and connects the parts of a PD member. If a part fails, the caller closes those on the
+ * stack. Not thread-safe; for a single use.
  */
 final class PlacementNodeAssembly {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementNode.class);
@@ -181,7 +181,9 @@ final class PlacementNodeAssembly {
         config, keyed, group, recovery, levels, health, disks::disks, join::state);
   }
 
-  /** Starts the loops that move the leadership away from a full disk, and into the preferred zone. */
+  /**
+   * Starts the loops that move the leadership away from a full disk, and into the preferred zone.
+   */
   private void startHandovers(PlacementNode node, PlacementGroup group, MemberDiskLoop disks) {
     disks.start(node::leaveLeadershipTo);
     config
@@ -316,8 +318,8 @@ final class PlacementNodeAssembly {
   }
 
   /**
-   * Writes the initial Raft state once. All members start from the same state. A member that lost it must not vote,
-   * since it may have voted before.
+   * Writes the initial Raft state once. All members start from the same state. A member that lost
+   * it must not vote, since it may have voted before.
    */
   private void seedOnce(MemberIdentityStore identity, RaftHost host, RaftDatabase db) {
     Identity known = identity.identity();

@@ -30,12 +30,13 @@ import org.slf4j.LoggerFactory;
  * @param servers creates the gRPC server
  * @param channels creates connections to other members
  * @param metrics registry for the member's metrics
- * @param key key by which processes of the cluster authenticate to each other; if absent, they do not
- * @param certificates whether a caller without a token is identified by the name in its certificate; use it only if
- *     client certificates are required
+ * @param key key by which processes of the cluster authenticate to each other; if absent, they do
+ *     not
+ * @param certificates whether a caller without a token is identified by the name in its
+ *     certificate; use it only if client certificates are required
  * @param tokenTtl how long a user's token stays valid after its last use; 1 s to 365 days
- * @param backendQuota quota of the namespace {@code default} in bytes, unless an operator has set one; 0: none
- *
+ * @param backendQuota quota of the namespace {@code default} in bytes, unless an operator has set
+ *     one; 0: none
  * @hidden
  */
 @Internal
@@ -88,7 +89,10 @@ public record PlacementParts(
     return with(builder -> builder.certificates = naming);
   }
 
-  /** Returns a copy that connects to other members with these channels. They must be marked as {@link PlacementTraffic}. */
+  /**
+   * Returns a copy that connects to other members with these channels. They must be marked as
+   * {@link PlacementTraffic}.
+   */
   public PlacementParts withChannels(ChannelFactory toMembers) {
     return with(builder -> builder.channels = toMembers);
   }
@@ -104,7 +108,8 @@ public record PlacementParts(
   }
 
   /**
-   * Returns a copy that admits the requests of cluster processes only from certificates with one of these common names.
+   * Returns a copy that admits the requests of cluster processes only from certificates with one of
+   * these common names.
    *
    * @param names empty: no restriction
    */

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The port of a PD member that is a process of its own. Used by the thread that starts the member. */
+/**
+ * The port of a PD member that is a process of its own. Used by the thread that starts the member.
+ */
 final class PlacementPort {
   /**
    * Half of a client's shortest probe interval, since probes may arrive closer together than they

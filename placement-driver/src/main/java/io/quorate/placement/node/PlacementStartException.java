@@ -3,8 +3,8 @@ package io.quorate.placement.node;
 import io.quorate.api.Internal;
 
 /**
- * A PD member failed to start. The message tells the administrator in one line what failed and what to do. It has no
- * stack trace.
+ * A PD member failed to start. The message tells the administrator in one line what failed and what
+ * to do. It has no stack trace.
  *
  * @hidden
  */

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the records of PD's log to the {@link ClusterImage}. The group's apply thread changes the state; every thread
- * may read it.
+ * Applies the records of PD's log to the {@link ClusterImage}. The group's apply thread changes the
+ * state; every thread may read it.
  *
  * @hidden
  */

@@ -13,12 +13,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The ports of a server, which its PD member uses instead of a port of its own. The peer port is the member's address.
+ * The ports of a server, which its PD member uses instead of a port of its own. The peer port is
+ * the member's address.
  *
  * @param clientAddress advertised address of the client port
  * @param peers receives the methods for the peer port, which calls them on its event loops
  * @param clients the same for the client port
- *
  * @hidden
  */
 @Internal

@@ -1,6 +1,7 @@
 package io.quorate.placement.oracle;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.ClusterImage;
@@ -29,29 +30,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns revisions on PD's leader. A request is answered only after a ReadIndex that started after the request
- * arrived, and only in the term that the ReadIndex confirmed. One ReadIndex serves all requests that are waiting when
- * it starts. Requests that arrive during it form the next batch, so the batch size follows the load without a timer.
+ * Assigns revisions on PD's leader. A request is answered only after a ReadIndex that started after
+ * the request arrived, and only in the term that the ReadIndex confirmed. One ReadIndex serves all
+ * requests that are waiting when it starts. Requests that arrive during it form the next batch, so
+ * the batch size follows the load without a timer.
  *
- * <p><b>Unique.</b> See {@link RevisionWindow}: the upper bound comes from the log and is proposed in the leader's own
- * term.
+ * <p><b>Unique.</b> See {@link RevisionWindow}: the upper bound comes from the log and is proposed
+ * in the leader's own term.
  *
- * <p><b>In real-time order.</b> Suppose request B begins after the write with revision a was acknowledged. If one
- * leader assigned both revisions, its counter orders them. Otherwise, let s be the term that assigned a, and t the term
- * confirmed for B after B arrived. If t &lt; s, the leader of s was elected before it assigned a, and therefore before
- * B arrived. A majority would then have refused to confirm t. So t &gt; s, and the first revision of t is above every
- * bound of s.
+ * <p><b>In real-time order.</b> Suppose request B begins after the write with revision a was
+ * acknowledged. If one leader assigned both revisions, its counter orders them. Otherwise, let s be
+ * the term that assigned a, and t the term confirmed for B after B arrived. If t &lt; s, the leader
+ * of s was elected before it assigned a, and therefore before B arrived. A majority would then have
+ * refused to confirm t. So t &gt; s, and the first revision of t is above every bound of s.
  *
- * <p><b>A pause between confirmation and response</b> (SIGSTOP, garbage collection) is safe, although a later leader
- * may respond to others meanwhile. The revisions of the confirmed term are lower than those of the later term. But the
- * request had arrived before the later term assigned its first revision; otherwise the ReadIndex would have failed. So
- * every revision of the later term is concurrent with the caller's operation, which may be ordered before it. The same
- * holds for requests for the current revision: writes that a read at an older revision misses were acknowledged after
- * the read began. Stores reject responses with a lower term than they have seen, which also bounds how long such a
- * response can be used.
+ * <p><b>A pause between confirmation and response</b> (SIGSTOP, garbage collection) is safe,
+ * although a later leader may respond to others meanwhile. The revisions of the confirmed term are
+ * lower than those of the later term. But the request had arrived before the later term assigned
+ * its first revision; otherwise the ReadIndex would have failed. So every revision of the later
+ * term is concurrent with the caller's operation, which may be ordered before it. The same holds
+ * for requests for the current revision: writes that a read at an older revision misses were
+ * acknowledged after the read began. Stores reject responses with a lower term than they have seen,
+ * which also bounds how long such a response can be used.
  *
- * <p><b>A witness</b> replaces the round: a follower in the caller's process whose term was read after the caller's operation began. It
- * proves the same for the time at which it was read, which suffices above.
+ * <p><b>A witness</b> replaces the round: a follower in the caller's process whose term was read
+ * after the caller's operation began. It proves the same for the time at which it was read, which
+ * suffices above.
  *
  * <p>Thread-safe. {@code lock} guards the state. Responses are sent without the lock.
  */
@@ -86,7 +90,10 @@ public final class OracleHost {
 
   @GuardedBy("lock")
   private boolean exhausted;
-  /** Term in which an extension of the bound was proposed and is not applied yet; 0 if there is none. */
+  /**
+   * Term in which an extension of the bound was proposed and is not applied yet; 0 if there is
+   * none.
+   */
   @GuardedBy("lock")
   private long extendingTerm;
 
@@ -112,7 +119,8 @@ public final class OracleHost {
   }
 
   /**
-   * Starts to assign revisions in this term. The records of all earlier terms are applied. Called on the apply thread.
+   * Starts to assign revisions in this term. The records of all earlier terms are applied. Called
+   * on the apply thread.
    */
   public void onLeading(long term) {
     synchronized (lock) {
@@ -141,7 +149,10 @@ public final class OracleHost {
     refuse(orphans, notLeader());
   }
 
-  /** Returns whether this member believes that it is the leader. Requests are answered only after a confirmation. */
+  /**
+   * Returns whether this member believes that it is the leader. Requests are answered only after a
+   * confirmation.
+   */
   public boolean isLeading() {
     synchronized (lock) {
       return window != null;
@@ -149,8 +160,8 @@ public final class OracleHost {
   }
 
   /**
-   * Returns the newest revision without confirming leadership; empty if this member does not believe that it is the
-   * leader.
+   * Returns the newest revision without confirming leadership; empty if this member does not
+   * believe that it is the leader.
    */
   public OptionalLong newest() {
     synchronized (lock) {
@@ -158,7 +169,10 @@ public final class OracleHost {
     }
   }
 
-  /** Returns the window of this member, whose leadership is not confirmed; empty if it assigns no revisions. */
+  /**
+   * Returns the window of this member, whose leadership is not confirmed; empty if it assigns no
+   * revisions.
+   */
   public Optional<RevisionWindow> unconfirmed() {
     synchronized (lock) {
       return Optional.ofNullable(window)
@@ -181,7 +195,10 @@ public final class OracleHost {
     handleRequests(sink, requests, Optional.empty());
   }
 
-  /** Same, for a message that may have a witness. It then does not wait for the confirmations of other messages. */
+  /**
+   * Same, for a message that may have a witness. It then does not wait for the confirmations of
+   * other messages.
+   */
   public void handleRequests(
       OracleSink sink, List<RevisionRequest> requests, Optional<Witness> witness) {
     if (requests.isEmpty()) {
@@ -221,8 +238,9 @@ public final class OracleHost {
     if (witnessed) {
       List<PendingRevisionRequest> batch = List.of(new PendingRevisionRequest(sink, requests));
       long startedAt = nanoTime.getAsLong();
-      var unused = log.readIndex(Set.of(witness.orElseThrow()))
-          .whenComplete((point, failure) -> settleOrLog(batch, startedAt, point, failure));
+      Futures.onComplete(
+          log.readIndex(Set.of(witness.orElseThrow())),
+          (point, failure) -> settleOrLog(batch, startedAt, point, failure));
     }
     if (drain) {
       drain();
@@ -240,7 +258,10 @@ public final class OracleHost {
     extendIfDue();
   }
 
-  /** Claims the processing of batches if there is work and no other thread processes them. Requires the lock. */
+  /**
+   * Claims the processing of batches if there is work and no other thread processes them. Requires
+   * the lock.
+   */
   @GuardedBy("lock")
   private boolean mayDrain() {
     if (settling || exhausted || pendingRevisionRequest.isEmpty()) {
@@ -251,8 +272,8 @@ public final class OracleHost {
   }
 
   /**
-   * Confirms leadership and processes batches until no request is waiting. Only the thread that claimed {@code
-   * settling} runs it.
+   * Confirms leadership and processes batches until no request is waiting. Only the thread that
+   * claimed {@code settling} runs it.
    */
   private void drain() {
     while (true) {
@@ -267,20 +288,20 @@ public final class OracleHost {
       long startedAt = nanoTime.getAsLong();
       CompletableFuture<ReadPoint> barrier = log.readIndex();
       if (!barrier.isDone()) {
-        var unused = barrier.whenComplete((point, failure) -> {
+        Futures.onComplete(barrier, (point, failure) -> {
           settleOrLog(batch, startedAt, point, failure);
           drain();
         });
         return;
       }
-      var unused =
-          barrier.whenComplete((point, failure) -> settleOrLog(batch, startedAt, point, failure));
+      Futures.onComplete(
+          barrier, (point, failure) -> settleOrLog(batch, startedAt, point, failure));
     }
   }
 
   /**
-   * Catches all exceptions: the oracle must not stay claimed forever after a defect. Runs on the thread that completes
-   * the ReadIndex.
+   * Catches all exceptions: the oracle must not stay claimed forever after a defect. Runs on the
+   * thread that completes the ReadIndex.
    */
   private void settleOrLog(
       List<PendingRevisionRequest> batch,
@@ -354,8 +375,9 @@ public final class OracleHost {
       }
       bound = Math.max(from.bound(), from.counter() + reserve.size());
     }
-    var unused = log.propose(PlacementCodec.encode(new ExtendRevisions(bound)), from.term())
-        .whenComplete((proposalResult, failure) -> extended(from.term(), bound, failure));
+    Futures.onComplete(
+        log.propose(PlacementCodec.encode(new ExtendRevisions(bound)), from.term()),
+        (proposalResult, failure) -> extended(from.term(), bound, failure));
   }
 
   private void extended(long term, long bound, @Nullable Throwable failure) {
@@ -428,8 +450,8 @@ public final class OracleHost {
   }
 
   /**
-   * Returns the error for a store that has seen a revision which this PD has not assigned. PD's data is then older than
-   * the cluster's.
+   * Returns the error for a store that has seen a revision which this PD has not assigned. PD's
+   * data is then older than the cluster's.
    */
   private static PlacementError behind(RevisionAllocation revisionAllocation) {
     String message = "PD's revision is below a revision that a store has seen: PD is at "

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns revisions to one confirmed batch and builds one response for each caller. Used only by the thread that
- * processes the batch.
+ * Assigns revisions to one confirmed batch and builds one response for each caller. Used only by
+ * the thread that processes the batch.
  */
 final class RevisionAllocation {
   private final ClusterImage image;

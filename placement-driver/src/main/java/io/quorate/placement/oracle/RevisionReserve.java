@@ -1,8 +1,8 @@
 package io.quorate.placement.oracle;
 
 /**
- * The number of revisions that PD persists ahead of their use. It follows the rate of writes, so that a slow sync of PD's log
- * does not stop them. A new leader skips the unused rest. Immutable.
+ * The number of revisions that PD persists ahead of their use. It follows the rate of writes, so
+ * that a slow sync of PD's log does not stop them. A new leader skips the unused rest. Immutable.
  *
  * @param size revisions of the last extension
  * @param counter last assigned revision at that extension

@@ -1,16 +1,18 @@
 package io.quorate.placement.oracle;
 
 /**
- * The revisions that the leader of one term may assign: (counter, bound]. Immutable; the {@link OracleHost} of the
- * leader holds the current one.
+ * The revisions that the leader of one term may assign: (counter, bound]. Immutable; the
+ * {@link OracleHost} of the leader holds the current one.
  *
- * <p>Revisions are unique across leaders. A leader assigns only revisions above its start and never above a committed
- * bound, and every later leader starts above the greatest committed bound. The start itself is never assigned: it is
- * the current revision before the first write. So an empty cluster is at revision 1, and its first write gets 2.
+ * <p>Revisions are unique across leaders. A leader assigns only revisions above its start and never
+ * above a committed bound, and every later leader starts above the greatest committed bound. The
+ * start itself is never assigned: it is the current revision before the first write. So an empty
+ * cluster is at revision 1, and its first write gets 2.
  *
  * @param term term of the leader
  * @param counter last assigned revision, or the start
- * @param bound last revision that may be assigned; below the counter until a bound is committed in this term
+ * @param bound last revision that may be assigned; below the counter until a bound is committed in
+ *     this term
  */
 public record RevisionWindow(long term, long counter, long bound) {
   /**
@@ -40,7 +42,10 @@ public record RevisionWindow(long term, long counter, long bound) {
     return bound - counter <= size / 2;
   }
 
-  /** Returns a window that assigns nothing up to this number. A greater bound must be committed already. */
+  /**
+   * Returns a window that assigns nothing up to this number. A greater bound must be committed
+   * already.
+   */
   public RevisionWindow raisedTo(long number) {
     return new RevisionWindow(term, Math.max(counter, number), bound);
   }

@@ -1,5 +1,6 @@
 /**
- * The revision oracle: the window of assignable revisions, and the host that assigns them under confirmed leadership.
+ * The revision oracle: the window of assignable revisions, and the host that assigns them under
+ * confirmed leadership.
  */
 @Internal
 @NullMarked

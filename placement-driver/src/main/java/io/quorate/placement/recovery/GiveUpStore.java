@@ -10,8 +10,8 @@ import io.quorate.placement.cluster.RegisterStore;
 import java.util.Optional;
 
 /**
- * Removes a store permanently, in records that all versions of PD apply in the same way. The store is marked, loses its
- * addresses and is drained. Each step may be repeated. Stateless.
+ * Removes a store permanently, in records that all versions of PD apply in the same way. The store
+ * is marked, loses its addresses and is drained. Each step may be repeated. Stateless.
  */
 public final class GiveUpStore {
   private GiveUpStore() {}

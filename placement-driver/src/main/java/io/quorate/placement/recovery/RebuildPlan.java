@@ -30,21 +30,28 @@ import java.util.TreeSet;
 public record RebuildPlan(
     RestoreCluster record, int regions, List<KeyRange> holes, Set<StoreId> missing) {
   /**
-   * Revisions that are skipped above the newest one that any store has seen. The lost PD may have assigned more, to
-   * clients that had not used them yet. At a million revisions a second, the margin covers a quarter of an hour.
+   * Revisions that are skipped above the newest one that any store has seen. The lost PD may have
+   * assigned more, to clients that had not used them yet. At a million revisions a second, the
+   * margin covers a quarter of an hour.
    */
   public static final long REVISION_MARGIN = 1_000_000_000;
 
   /**
-   * Ids of regions and replicas that are skipped, since the lost PD may have assigned them to stores that have not
-   * joined.
+   * Ids of regions and replicas that are skipped, since the lost PD may have assigned them to
+   * stores that have not joined.
    */
   private static final long ID_MARGIN = 1_000_000;
 
-  /** Store ids that are skipped if regions are unknown: their members may include stores that no report names. */
+  /**
+   * Store ids that are skipped if regions are unknown: their members may include stores that no
+   * report names.
+   */
   private static final long STORE_ID_MARGIN = 1_000;
 
-  /** The incarnation of a lost store. It differs from the real one, so the store cannot return with its data. */
+  /**
+   * The incarnation of a lost store. It differs from the real one, so the store cannot return with
+   * its data.
+   */
   private static final long UNKNOWN_INCARNATION = -1;
 
   private static final long ID_MAX = Integer.MAX_VALUE;
@@ -92,7 +99,10 @@ public record RebuildPlan(
     return new RebuildPlan(record, reported.regions().size(), holes(reported.regions()), missing);
   }
 
-  /** Returns this plan with the members of regions that have no leader. Those that have not joined are missing. */
+  /**
+   * Returns this plan with the members of regions that have no leader. Those that have not joined
+   * are missing.
+   */
   public RebuildPlan withMembers(Set<StoreId> members) {
     Set<StoreId> absent = absent(members);
     absent.addAll(missing);
@@ -100,8 +110,9 @@ public record RebuildPlan(
   }
 
   /**
-   * Returns the record that finishes the rebuild. The lost stores stay in the cluster as draining stores without an
-   * address. So their ids are not reused, and their regions can be repaired or recovered.
+   * Returns the record that finishes the rebuild. The lost stores stay in the cluster as draining
+   * stores without an address. So their ids are not reused, and their regions can be repaired or
+   * recovered.
    */
   public RestoreCluster finish(Set<StoreId> lost) {
     List<StoreDescriptor> stores = new ArrayList<>(record.stores());

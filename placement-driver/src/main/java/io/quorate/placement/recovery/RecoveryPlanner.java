@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the regions that lost the majority of their voters, and plans how each continues with its surviving replicas.
- * Uses the regions that PD knows and the reports of the surviving stores. Deterministic.
+ * Finds the regions that lost the majority of their voters, and plans how each continues with its
+ * surviving replicas. Uses the regions that PD knows and the reports of the surviving stores.
+ * Deterministic.
  */
 public final class RecoveryPlanner {
   /**
@@ -42,7 +43,8 @@ public final class RecoveryPlanner {
    *
    * @param regions the regions that PD knows
    * @param lost stores that will never return
-   * @param reports by region and store; empty if a store has no replica that can continue the region
+   * @param reports by region and store; empty if a store has no replica that can continue the
+   *     region
    */
   public RecoveryPlanner(
       Collection<RegionDescriptor> regions,
@@ -77,7 +79,10 @@ public final class RecoveryPlanner {
     return plan;
   }
 
-  /** Whether the region was merged: PD does not know it, and a newer region with a majority owns all its keys. */
+  /**
+   * Whether the region was merged: PD does not know it, and a newer region with a majority owns all
+   * its keys.
+   */
   private boolean isLeftover(StuckRegion region, Map<RegionId, StuckRegion> stuck) {
     RegionDescriptor descriptor = region.survivors().get(0).region();
     return !known.containsKey(descriptor.id())
@@ -87,7 +92,9 @@ public final class RecoveryPlanner {
                 && other.range().contains(descriptor.range()));
   }
 
-  /** The regions that a store should report on: those without a majority that have a replica there. */
+  /**
+   * The regions that a store should report on: those without a majority that have a replica there.
+   */
   public static boolean isStuck(RegionDescriptor region, Set<StoreId> lost) {
     long voters = voters(region);
     long lostVoters = region.peers().stream()
@@ -157,8 +164,8 @@ public final class RecoveryPlanner {
   }
 
   /**
-   * Returns whether acknowledged writes may be missing on all survivors. This is possible only if the voters without
-   * them include a majority.
+   * Returns whether acknowledged writes may be missing on all survivors. This is possible only if
+   * the voters without them include a majority.
    */
   private static boolean mayMissWrites(RegionDescriptor region, List<Survivor> survivors) {
     long voters = voters(region);
@@ -169,7 +176,10 @@ public final class RecoveryPlanner {
     return here + majority(voters) <= voters;
   }
 
-  /** Lets the region go on in the range of its best survivor, unless others go on to own a part of that by a later version. */
+  /**
+   * Lets the region go on in the range of its best survivor, unless others go on to own a part of
+   * that by a later version.
+   */
   private StuckRegion withOrder(StuckRegion region, Map<RegionId, StuckRegion> stuck) {
     if (region.state() != State.RECOVERABLE) {
       return region;
@@ -206,7 +216,10 @@ public final class RecoveryPlanner {
         Optional.of(new StuckRegion.Order(best.region().epoch(), voters, least)));
   }
 
-  /** Whether another region still owns keys of the range after its own recovery, which restores the range of its best survivor. */
+  /**
+   * Whether another region still owns keys of the range after its own recovery, which restores the
+   * range of its best survivor.
+   */
   private boolean hasSuccessor(
       RegionDescriptor other, KeyRange range, Map<RegionId, StuckRegion> stuck) {
     StuckRegion overlapping = stuck.get(other.id());

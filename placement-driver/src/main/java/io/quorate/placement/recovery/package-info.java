@@ -1,6 +1,6 @@
 /**
- * Recovery of regions that lost the majority of their replicas, and of lost PD data. Deterministic, without threads,
- * clocks or sockets.
+ * Recovery of regions that lost the majority of their replicas, and of lost PD data. Deterministic,
+ * without threads, clocks or sockets.
  */
 @Internal
 @NullMarked

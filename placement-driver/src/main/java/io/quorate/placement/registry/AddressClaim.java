@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Decides whether a new store may take over the address of another one. A store with a wiped disk is a new store at an
- * old address. It must be distinguished from a second process that was given the address of a live store by mistake.
+ * Decides whether a new store may take over the address of another one. A store with a wiped disk
+ * is a new store at an old address. It must be distinguished from a second process that was given
+ * the address of a live store by mistake.
  *
- * <p>The old store keeps its id, so the new one never votes in its place. The old store is drained, and its replicas
- * are replaced by regular membership changes. Each step is a log record that all versions of PD apply in the same way.
- * If a takeover is interrupted, the next join request of the new store continues it.
+ * <p>The old store keeps its id, so the new one never votes in its place. The old store is drained,
+ * and its replicas are replaced by regular membership changes. Each step is a log record that all
+ * versions of PD apply in the same way. If a takeover is interrupted, the next join request of the
+ * new store continues it.
  */
 public sealed interface AddressClaim {
   /** No other store has the addresses. Register the new store. */
@@ -84,8 +86,9 @@ public sealed interface AddressClaim {
   }
 
   /**
-   * Returns a server on another machine that shows that the loopback client address of this one identifies no store. Both are
-   * then registered {@link #atPeerAddress}. Different loopback addresses stay: they may be ports that containers publish.
+   * Returns a server on another machine that shows that the loopback client address of this one
+   * identifies no store. Both are then registered {@link #atPeerAddress}. Different loopback
+   * addresses stay: they may be ports that containers publish.
    *
    * @hidden
    */
@@ -124,7 +127,8 @@ public sealed interface AddressClaim {
   }
 
   /**
-   * Returns the next record that releases the addresses of a store. It is drained first and then loses its addresses.
+   * Returns the next record that releases the addresses of a store. It is drained first and then
+   * loses its addresses.
    */
   private static PlacementRecord release(StoreDescriptor old) {
     return switch (old.state()) {

@@ -13,7 +13,8 @@ import java.util.Set;
  *
  * @param stores every store that ever joined
  * @param regions in key order
- * @param damaged ids of replicas whose data differs from their leaders', by region, as reported by their stores
+ * @param damaged ids of replicas whose data differs from their leaders', by region, as reported by
+ *     their stores
  * @param sinceNanos start of the leader's term
  * @param nowNanos time of this snapshot
  */
@@ -27,8 +28,8 @@ public record ClusterInfo(
    * A store and its last report.
    *
    * @param store as recorded in the log
-   * @param liveness UP, DISCONNECTED or DOWN, determined only by the time since the last heartbeat; DISCONNECTED also
-   *     before the first one
+   * @param liveness UP, DISCONNECTED or DOWN, determined only by the time since the last heartbeat;
+   *     DISCONNECTED also before the first one
    * @param stats empty before the first heartbeat
    */
   public record StoreInfo(

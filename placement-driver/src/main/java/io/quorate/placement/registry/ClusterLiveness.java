@@ -16,11 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Determines the state of stores and regions from the heartbeats that one PD leader has received. Used under the lock
- * of the {@link RegistryHost}.
+ * Determines the state of stores and regions from the heartbeats that one PD leader has received.
+ * Used under the lock of the {@link RegistryHost}.
  */
 final class ClusterLiveness {
-  /** A region's leader reports at least every 10 s. After three missing reports it no longer counts as the leader. */
+  /**
+   * A region's leader reports at least every 10 s. After three missing reports it no longer counts
+   * as the leader.
+   */
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(30);
 
   private final HeartbeatTracker heartbeatTracker;
@@ -99,7 +102,10 @@ final class ClusterLiveness {
         availability == RegionAvailability.READ_ONLY);
   }
 
-  /** Returns the liveness for scheduling. A store whose disk stays stalled becomes DOWN like a silent one. */
+  /**
+   * Returns the liveness for scheduling. A store whose disk stays stalled becomes DOWN like a
+   * silent one.
+   */
   StoreDescriptor.State liveness(StoreId store) {
     if (limits.judge(heartbeatTracker.outage(store, nowNanos)) == StoreDescriptor.State.DOWN) {
       return StoreDescriptor.State.DOWN;

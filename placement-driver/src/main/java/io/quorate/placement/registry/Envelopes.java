@@ -9,7 +9,9 @@ import io.quorate.proto.Envelope;
 import io.quorate.proto.PlacementError;
 import java.util.Optional;
 
-/** Checks the cluster and the sender of a message before the rest of the message is read. Stateless. */
+/**
+ * Checks the cluster and the sender of a message before the rest of the message is read. Stateless.
+ */
 public final class Envelopes {
   private Envelopes() {}
 
@@ -33,7 +35,9 @@ public final class Envelopes {
         : Optional.empty();
   }
 
-  /** Returns why a message is rejected. For senders that may not know the cluster id yet and send 0. */
+  /**
+   * Returns why a message is rejected. For senders that may not know the cluster id yet and send 0.
+   */
   public static Optional<PlacementError> refusalOfNewcomer(Envelope envelope, ClusterImage image) {
     if (envelope.getProtocolVersion() > Protocol.VERSION) {
       return error(
@@ -56,7 +60,10 @@ public final class Envelopes {
     return Optional.empty();
   }
 
-  /** Returns why a store is rejected: it has not joined, has retired, or joined with another incarnation. */
+  /**
+   * Returns why a store is rejected: it has not joined, has retired, or joined with another
+   * incarnation.
+   */
   public static Optional<PlacementError> refusalOfStore(Envelope envelope, ClusterImage image) {
     StoreDescriptor known = image.stores().get(new StoreId(envelope.getFromStore()));
     if (known == null) {

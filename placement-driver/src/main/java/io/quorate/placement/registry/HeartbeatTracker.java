@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Tracks the heartbeats that a PD leader has received in its term. The data is never persisted: each leader starts with
- * the regions of the log. Callers pass the time in nanoseconds of one monotonic clock. Not thread-safe; the {@link
- * RegistryHost} uses it under its lock.
+ * Tracks the heartbeats that a PD leader has received in its term. The data is never persisted:
+ * each leader starts with the regions of the log. Callers pass the time in nanoseconds of one
+ * monotonic clock. Not thread-safe; the {@link RegistryHost} uses it under its lock.
  */
 public final class HeartbeatTracker {
   /**
@@ -43,7 +43,8 @@ public final class HeartbeatTracker {
   /**
    * A replica that is not a member of its region.
    *
-   * @param epoch epoch of the region's descriptor without this replica; empty if the region no longer exists
+   * @param epoch epoch of the region's descriptor without this replica; empty if the region no
+   *     longer exists
    */
   public record Stale(RegionId region, Optional<RegionEpoch> epoch, long replica) {}
 
@@ -53,15 +54,16 @@ public final class HeartbeatTracker {
     record Refused(String why) implements Verdict {}
 
     /**
-     * The new descriptor must wait for reports about the keys that the region covered before. Otherwise the region map
-     * would have a gap.
+     * The new descriptor must wait for reports about the keys that the region covered before.
+     * Otherwise the region map would have a gap.
      */
     record Waits() implements Verdict {}
 
     /**
      * The region map was updated.
      *
-     * @param shapeChanged whether range or members changed, so that the descriptor must be persisted
+     * @param shapeChanged whether range or members changed, so that the descriptor must be
+     *     persisted
      * @param moved whether descriptor or leader changed, so that watchers must be notified
      * @param others other regions whose pending descriptors were added with it
      */
@@ -84,7 +86,10 @@ public final class HeartbeatTracker {
   private final PendingRegionUpdates waiting = new PendingRegionUpdates();
   /** Replicas of each store whose data differs from their leaders', as last reported. */
   private final Map<StoreId, Map<RegionId, Long>> corruptReplicas = new HashMap<>();
-  /** Time of the last report by the region's leader; absent after it reported the loss of its leadership. */
+  /**
+   * Time of the last report by the region's leader; absent after it reported the loss of its
+   * leadership.
+   */
   private final Map<RegionId, Long> leaderReportedAt = new HashMap<>();
   /** Regions that were merged into others, as those reported. Region ids are never reused. */
   private final Set<RegionId> ended = new HashSet<>();
@@ -94,8 +99,10 @@ public final class HeartbeatTracker {
 
   /**
    * @param image initial cluster state
-   * @param nowNanos start of the leader's term; stores without a heartbeat count as silent since then
-   * @param timeoutNanos how long a new descriptor waits for reports about the rest of the range that it replaces
+   * @param nowNanos start of the leader's term; stores without a heartbeat count as silent since
+   *     then
+   * @param timeoutNanos how long a new descriptor waits for reports about the rest of the range
+   *     that it replaces
    */
   public HeartbeatTracker(ClusterImage image, long nowNanos, long timeoutNanos) {
     this.openedNanos = nowNanos;
@@ -103,7 +110,9 @@ public final class HeartbeatTracker {
     absorb(image);
   }
 
-  /** Adds regions from the log that are unknown or newer than reported. Returns the added regions. */
+  /**
+   * Adds regions from the log that are unknown or newer than reported. Returns the added regions.
+   */
   public List<RegionInfo> absorb(ClusterImage image) {
     List<RegionInfo> absorbed = new ArrayList<>();
     for (RegionDescriptor descriptor : image.regions().values()) {
@@ -118,12 +127,18 @@ public final class HeartbeatTracker {
     return absorbed;
   }
 
-  /** Forgets that the region was merged: only lost stores had applied the merge, and the region is recovered. */
+  /**
+   * Forgets that the region was merged: only lost stores had applied the merge, and the region is
+   * recovered.
+   */
   public void revived(RegionId region) {
     ended.remove(region);
   }
 
-  /** Records regions that another region reports as merged into it. A full set is cleared: they are reported again. */
+  /**
+   * Records regions that another region reports as merged into it. A full set is cleared: they are
+   * reported again.
+   */
   public void ended(Collection<Long> regions) {
     if (ended.size() + regions.size() > MAX_ENDED) {
       ended.clear();
@@ -132,10 +147,10 @@ public final class HeartbeatTracker {
   }
 
   /**
-   * Checks the report of a region's leader and updates the region map, as TiKV's PD does (core/region.go). The report
-   * is also rejected if its term is lower than the known one. With an outdated descriptor, clients still reach a store
-   * that knows the newer regions. With a gap in the map, they reach none. So a descriptor that would create a gap must
-   * wait.
+   * Checks the report of a region's leader and updates the region map, as TiKV's PD does
+   * (core/region.go). The report is also rejected if its term is lower than the known one. With an
+   * outdated descriptor, clients still reach a store that knows the newer regions. With a gap in
+   * the map, they reach none. So a descriptor that would create a gap must wait.
    *
    * @param children regions that were split from this one, as its leader reports
    */
@@ -168,8 +183,8 @@ public final class HeartbeatTracker {
   }
 
   /**
-   * Records that the store no longer leads these regions. It stays the first store that clients try, since its replica
-   * knows the next leader.
+   * Records that the store no longer leads these regions. It stays the first store that clients
+   * try, since its replica knows the next leader.
    */
   public void lost(StoreId store, Collection<Long> regions) {
     for (long id : regions) {
@@ -181,7 +196,10 @@ public final class HeartbeatTracker {
     }
   }
 
-  /** Returns whether the region's leader reported it within this time and has not lost its leadership since. */
+  /**
+   * Returns whether the region's leader reported it within this time and has not lost its
+   * leadership since.
+   */
   boolean isLeaderFresh(RegionId region, long nowNanos, long silenceMaxNanos) {
     Long reported = leaderReportedAt.get(region);
     return reported != null && nowNanos - reported < silenceMaxNanos;
@@ -239,8 +257,8 @@ public final class HeartbeatTracker {
   /**
    * Records a store's heartbeat.
    *
-   * @param held regions with a replica on the store, with the replica ids (0: unknown); all of them if {@code full},
-   *     otherwise additional ones
+   * @param held regions with a replica on the store, with the replica ids (0: unknown); all of them
+   *     if {@code full}, otherwise additional ones
    */
   public void hear(
       StoreId store, StoreStats stats, Map<RegionId, Long> held, boolean full, long nowNanos) {
@@ -277,9 +295,9 @@ public final class HeartbeatTracker {
   }
 
   /**
-   * Returns replicas that the store has held for a while although they are not members of their region. Either the
-   * region's leader reported a descriptor without them, or the region was merged. Replicas with an unknown id and
-   * regions without a reported leader are omitted.
+   * Returns replicas that the store has held for a while although they are not members of their
+   * region. Either the region's leader reported a descriptor without them, or the region was
+   * merged. Replicas with an unknown id and regions without a reported leader are omitted.
    */
   public List<Stale> stale(StoreId store, long ageNanos, int max, long nowNanos) {
     StoreReport reported = stores.get(store);
@@ -322,8 +340,8 @@ public final class HeartbeatTracker {
   }
 
   /**
-   * Returns regions that stores hold and no leader has reported. A split may have created them, or only lost stores have applied
-   * their merge.
+   * Returns regions that stores hold and no leader has reported. A split may have created them, or
+   * only lost stores have applied their merge.
    */
   public Map<StoreId, List<RegionId>> unlisted(int max) {
     Map<StoreId, List<RegionId>> unlisted = new HashMap<>();

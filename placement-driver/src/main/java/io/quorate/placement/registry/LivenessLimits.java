@@ -24,8 +24,8 @@ public record LivenessLimits(Duration disconnectedAfter, Duration downAfter) {
   }
 
   /**
-   * Returns the state of a store. For a store in service it depends on the last heartbeat; an administrative state does
-   * not.
+   * Returns the state of a store. For a store in service it depends on the last heartbeat; an
+   * administrative state does not.
    */
   public StoreDescriptor.State judge(StoreDescriptor.State recorded, Duration silence) {
     return recorded == StoreDescriptor.State.UP ? judge(silence) : recorded;

@@ -3,9 +3,10 @@ package io.quorate.placement.registry;
 import io.quorate.model.RegionId;
 
 /**
- * A split that was made to spread load, and what the region carried before. If both parts together carry less after a
- * while, the additional messages cost more than the split gains, and it should be undone. An equal load proves nothing:
- * most clients send what they need, not what the cluster can carry. Immutable.
+ * A split that was made to spread load, and what the region carried before. If both parts together
+ * carry less after a while, the additional messages cost more than the split gains, and it should
+ * be undone. An equal load proves nothing: most clients send what they need, not what the cluster
+ * can carry. Immutable.
  *
  * @param part region that was split off
  * @param requestsBefore requests per second before the split
@@ -24,7 +25,9 @@ public record LoadSplitTrial(RegionId part, double requestsBefore, long startedN
   /** Below this ratio the clients have changed, which says nothing about the split. */
   static final double MIN_LOAD = 0.25;
 
-  /** Returns whether one of the regions was split off the other and this has lowered the throughput. */
+  /**
+   * Returns whether one of the regions was split off the other and this has lowered the throughput.
+   */
   public static boolean hasFailed(RegionInfo one, RegionInfo other, long nowNanos) {
     return isFailedSplit(one, other, nowNanos) || isFailedSplit(other, one, nowNanos);
   }

@@ -10,7 +10,10 @@ import java.util.Map;
 final class LowDisks {
   private LowDisks() {}
 
-  /** Returns the {@link DeletionRoom} of those live stores that have less than ample room, by their ids. */
+  /**
+   * Returns the {@link DeletionRoom} of those live stores that have less than ample room, by their
+   * ids.
+   */
   static Map<Long, Long> deletionRoom(HeartbeatTracker heartbeats, List<StoreId> alive) {
     Map<Long, Long> rooms = new HashMap<>();
     for (StoreId store : alive) {

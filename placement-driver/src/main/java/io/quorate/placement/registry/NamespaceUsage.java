@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Adds up what the stores have reported of each namespace. Valid while the tracker does not change. Not thread-safe. */
+/**
+ * Adds up what the stores have reported of each namespace. Valid while the tracker does not change.
+ * Not thread-safe.
+ */
 public final class NamespaceUsage {
   private final HeartbeatTracker tracker;
   private final Map<StoreId, Map<Long, NamespaceReport.RegionSize>> sizes = new HashMap<>();
@@ -27,7 +30,10 @@ public final class NamespaceUsage {
     this.tracker = tracker;
   }
 
-  /** Returns whether the alarm of a namespace must be raised. An incomplete size can raise it, but not clear it. */
+  /**
+   * Returns whether the alarm of a namespace must be raised. An incomplete size can raise it, but
+   * not clear it.
+   */
   public static boolean isFull(NamespaceStatus status) {
     return NamespaceSizes.lowerQuota(status.getInfo()) > 0
         && (NamespaceSizes.used(status) >= 1
@@ -82,7 +88,10 @@ public final class NamespaceUsage {
         .collect(Collectors.toSet());
   }
 
-  /** Returns whether a region of a namespace was found to have versions. Stores of older versions do not tell, and count as such. */
+  /**
+   * Returns whether a region of a namespace was found to have versions. Stores of older versions do
+   * not tell, and count as such.
+   */
   public boolean hasVersions(NamespaceInfo info) {
     return tracker.regions(NamespaceKeys.range(info.getId()), Integer.MAX_VALUE).stream()
         .flatMap(region -> size(region).stream())

@@ -17,8 +17,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Holds new region descriptors that would leave a gap in the region map. They wait until the rest of the replaced range
- * is reported. At most one for each region. Not thread-safe; owned by the {@link HeartbeatTracker}.
+ * Holds new region descriptors that would leave a gap in the region map. They wait until the rest
+ * of the replaced range is reported. At most one for each region. Not thread-safe; owned by the
+ * {@link HeartbeatTracker}.
  */
 final class PendingRegionUpdates {
   /**
@@ -40,7 +41,8 @@ final class PendingRegionUpdates {
   private final Map<RegionId, PendingDescriptor> updates = new LinkedHashMap<>();
 
   /**
-   * Adds a descriptor and replaces pending ones of the same region or range. The caller has checked that it is newer.
+   * Adds a descriptor and replaces pending ones of the same region or range. The caller has checked
+   * that it is newer.
    */
   PendingDescriptor add(RegionInfo region, List<RegionDescriptor> children, long nowNanos) {
     RegionDescriptor now = region.descriptor();
@@ -77,9 +79,9 @@ final class PendingRegionUpdates {
   }
 
   /**
-   * Returns the descriptors that can be added now, the oldest first. This is the descriptor alone, or together with all
-   * that replace the same regions, if they cover the complete range of these regions. Returns an empty list if a gap
-   * would remain.
+   * Returns the descriptors that can be added now, the oldest first. This is the descriptor alone,
+   * or together with all that replace the same regions, if they cover the complete range of these
+   * regions. Returns an empty list if a gap would remain.
    *
    * @param replaced returns the regions of the map that a descriptor would replace
    */

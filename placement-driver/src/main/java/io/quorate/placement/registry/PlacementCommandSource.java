@@ -6,8 +6,8 @@ import io.quorate.proto.PlacementCommand;
 import java.util.List;
 
 /**
- * Provides PD's commands for the stores. The registry calls it under its lock. So the methods must be fast and must not
- * call the registry.
+ * Provides PD's commands for the stores. The registry calls it under its lock. So the methods must
+ * be fast and must not call the registry.
  */
 public interface PlacementCommandSource {
   /** Provides no commands. */
@@ -27,7 +27,8 @@ public interface PlacementCommandSource {
   List<PlacementCommand> heard(StoreId from, RegionInfo region);
 
   /**
-   * Returns whether a replica may be on the store although it is not a member yet, because an operator is adding it.
+   * Returns whether a replica may be on the store although it is not a member yet, because an
+   * operator is adding it.
    */
   boolean isExpected(RegionId region, StoreId store);
 }

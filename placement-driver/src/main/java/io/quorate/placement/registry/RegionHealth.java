@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * State of a region's replicas, as reported by its leader.
  *
- * @param downSince replicas that do not answer, with the time of the first beat that said so (nanoseconds)
+ * @param downSince replicas that do not answer, with the time of the first beat that said so
+ *     (nanoseconds)
  * @param pending replicas that lag far behind, or that have no data yet
  * @param rangeSince when the range was first heard as it is now (nanoseconds)
- * @param check what the replicas came to when they were last compared; empty if its leader knows of none
+ * @param check what the replicas came to when they were last compared; empty if its leader knows of
+ *     none
  * @param appliedIndex the last log entry that the leader has applied; 0 if it did not tell
  */
 public record RegionHealth(

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param writtenKeys by clients
  * @param readKeys by clients
  * @param trial last split of the region that was made to spread load; null if there was none
- * @param recentBytes read and written bytes of the last heartbeats, not smoothed, the newest last; since the last change of leader
- *     or epoch
+ * @param recentBytes read and written bytes of the last heartbeats, not smoothed, the newest last;
+ *     since the last change of leader or epoch
  */
 public record RegionLoad(
     double writtenBytes,
@@ -121,7 +121,10 @@ public record RegionLoad(
     return writtenBytes + readBytes;
   }
 
-  /** Returns whether each of the last heartbeats, at most {@link #RECENT}, reported at least these bytes per second. */
+  /**
+   * Returns whether each of the last heartbeats, at most {@link #RECENT}, reported at least these
+   * bytes per second.
+   */
   public boolean isSustained(double bytes, int heartbeats) {
     return recentBytes.size() >= heartbeats
         && recentBytes.stream()

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Sends the region map to watching clients: all regions first, then each change, as fast as the client reads. Not
- * thread-safe; {@link RegistryHost} uses it under its lock. Never blocks.
+ * Sends the region map to watching clients: all regions first, then each change, as fast as the
+ * client reads. Not thread-safe; {@link RegistryHost} uses it under its lock. Never blocks.
  */
 final class RegionWatchers {
   private static final int REGIONS_PER_MESSAGE = 500;

@@ -36,11 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the heartbeat data of PD's leader and the streams that use it. It receives heartbeats and sends commands and
- * region changes. A member that is not the leader keeps its streams open and responds with NOT_LEADER.
+ * Keeps the heartbeat data of PD's leader and the streams that use it. It receives heartbeats and
+ * sends commands and region changes. A member that is not the leader keeps its streams open and
+ * responds with NOT_LEADER.
  *
- * <p>Thread-safe: the object's monitor guards all state. Streams are written under the lock, since their writes never
- * block.
+ * <p>Thread-safe: the object's monitor guards all state. Streams are written under the lock, since
+ * their writes never block.
  */
 public final class RegistryHost {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryHost.class);
@@ -137,8 +138,8 @@ public final class RegistryHost {
   }
 
   /**
-   * Processes a change of the cluster state. Adds new regions, sends their stores the commands to create them, and
-   * publishes changed stores.
+   * Processes a change of the cluster state. Adds new regions, sends their stores the commands to
+   * create them, and publishes changed stores.
    */
   public synchronized void onImage() {
     if (heartbeatTracker == null) {
@@ -428,8 +429,8 @@ public final class RegistryHost {
   }
 
   /**
-   * Returns all stores ordered by id, with their state according to the last heartbeat; empty if this member is not the
-   * leader.
+   * Returns all stores ordered by id, with their state according to the last heartbeat; empty if
+   * this member is not the leader.
    */
   public synchronized Optional<List<StoreStatus>> stores() {
     return Optional.ofNullable(heartbeatTracker).map(open -> health(open).stores(lines.keySet()));
@@ -448,7 +449,8 @@ public final class RegistryHost {
   }
 
   /**
-   * Returns descriptors that must be persisted. They stay in the list until the cluster state contains them.
+   * Returns descriptors that must be persisted. They stay in the list until the cluster state
+   * contains them.
    *
    * @param max maximum number of descriptors
    */

@@ -8,11 +8,12 @@ import java.util.function.Consumer;
  *
  * @param liveness time without heartbeats after which a store's state changes
  * @param lookupMax regions in one response
- * @param watchPendingMax changed regions that may be queued for one watcher; beyond it the watcher receives all regions
- *     again
+ * @param watchPendingMax changed regions that may be queued for one watcher; beyond it the watcher
+ *     receives all regions again
  * @param watchersMax watchers of the region map
  * @param ordersMax commands in one heartbeat response; the rest follows in the next responses
- * @param vacancyPatience how long a region's new descriptor waits for reports about the rest of its former range
+ * @param vacancyPatience how long a region's new descriptor waits for reports about the rest of its
+ *     former range
  * @param staleReplicaAge age at which a replica that is not a member of its region is deleted
  */
 public record RegistryLimits(

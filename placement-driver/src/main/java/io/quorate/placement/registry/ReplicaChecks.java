@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The results of the newest consistency check of each region, as its replicas have reported them. Not thread-safe. */
+/**
+ * The results of the newest consistency check of each region, as its replicas have reported them.
+ * Not thread-safe.
+ */
 final class ReplicaChecks {
   /** By region and replica id. All results of a region belong to one check. */
   private final Map<RegionId, Map<Long, ReplicaCheck>> results = new HashMap<>();

@@ -11,9 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what one watcher of the region map must still receive: first all regions, then the newest change of each
- * region. If too many changes are queued, the watcher receives all regions again. So the memory for a slow watcher is
- * bounded, and it misses nothing. Not thread-safe; the {@link RegistryHost} uses it under its lock.
+ * Holds what one watcher of the region map must still receive: first all regions, then the newest
+ * change of each region. If too many changes are queued, the watcher receives all regions again. So
+ * the memory for a slow watcher is bounded, and it misses nothing. Not thread-safe; the
+ * {@link RegistryHost} uses it under its lock.
  */
 final class WatchBuffer {
   private final int pendingMax;
@@ -21,9 +22,7 @@ final class WatchBuffer {
   /** Start key of the next regions of the complete list; null after all of them were sent. */
   private @Nullable Bytes listingFrom = Bytes.EMPTY;
 
-  /**
-   * @param pendingMax maximum number of queued changes
-   */
+  /** @param pendingMax maximum number of queued changes */
   WatchBuffer(int pendingMax) {
     this.pendingMax = pendingMax;
   }

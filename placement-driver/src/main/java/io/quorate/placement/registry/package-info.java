@@ -1,6 +1,6 @@
 /**
- * What PD's leader knows from heartbeats: regions, leaders and available stores, and the clients that watch the region
- * map. Never persisted.
+ * What PD's leader knows from heartbeats: regions, leaders and available stores, and the clients
+ * that watch the region map. Never persisted.
  */
 @Internal
 @NullMarked

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Creates the operators that administrators request, and checks the requests against the known regions. Stateless. */
+/**
+ * Creates the operators that administrators request, and checks the requests against the known
+ * regions. Stateless.
+ */
 public final class AdminOperators {
   private static final String BY = "operator";
 
@@ -77,8 +80,8 @@ public final class AdminOperators {
   }
 
   /**
-   * Merges the right region into the left one. If their stores differ, the left region's replicas first move to the
-   * stores of the right region.
+   * Merges the right region into the left one. If their stores differ, the left region's replicas
+   * first move to the stores of the right region.
    */
   public static Order merge(
       ClusterView view, ScheduleConfig scheduleConfig, RegionInfo left, RegionInfo right) {

@@ -5,9 +5,9 @@ import io.quorate.placement.registry.RegionInfo;
 import java.util.List;
 
 /**
- * Balances the number of leaders: from the store with the most leaders to the one with the fewest. It ignores a
- * difference of up to two, so that a restart of a store does not cause unnecessary transfers (as in TiKV's PD,
- * schedulers/balance_leader.go).
+ * Balances the number of leaders: from the store with the most leaders to the one with the fewest.
+ * It ignores a difference of up to two, so that a restart of a store does not cause unnecessary
+ * transfers (as in TiKV's PD, schedulers/balance_leader.go).
  */
 public final class BalanceLeaders implements Scheduler {
   public static final String NAME = "balance-leader-scheduler";
@@ -75,8 +75,8 @@ public final class BalanceLeaders implements Scheduler {
   }
 
   /**
-   * Returns how many more leaders the leader's store has than the best follower's store; 0 if the region must not be
-   * changed.
+   * Returns how many more leaders the leader's store has than the best follower's store; 0 if the
+   * region must not be changed.
    */
   private static int gain(
       SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, RegionInfo region) {

@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances the bytes per store: from the fullest store to the emptiest one that accepts a replica. It moves a replica
- * only if this reduces their difference by more than the tolerance. So the sum of squares falls with every move, and no
- * move is ever reversed (as in TiKV's PD, schedulers/balance_region.go).
+ * Balances the bytes per store: from the fullest store to the emptiest one that accepts a replica.
+ * It moves a replica only if this reduces their difference by more than the tolerance. So the sum
+ * of squares falls with every move, and no move is ever reversed (as in TiKV's PD,
+ * schedulers/balance_region.go).
  */
 public final class BalanceRegions implements Scheduler {
   public static final String NAME = "balance-region-scheduler";
@@ -22,7 +23,10 @@ public final class BalanceRegions implements Scheduler {
   /** Maximum number of regions of a store that are checked in one round. */
   private static final int TRIES_PER_STORE = 64;
 
-  /** Share of the largest store's regions that is tolerated as a difference (as in TiKV's PD, adjustTolerantRatio). */
+  /**
+   * Share of the largest store's regions that is tolerated as a difference (as in TiKV's PD,
+   * adjustTolerantRatio).
+   */
   private static final double TOLERANT_SHARE = 0.005;
 
   private static final double FULL = 1e18;
@@ -212,8 +216,8 @@ public final class BalanceRegions implements Scheduler {
   }
 
   /**
-   * Returns the live stores in service, ordered by score. Equal scores keep the order of the view, so that equal views
-   * give equal plans.
+   * Returns the live stores in service, ordered by score. Equal scores keep the order of the view,
+   * so that equal views give equal plans.
    */
   private static Integer[] byScore(SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
     double[] scores = new double[schedulingPlan.storeCount()];
@@ -247,9 +251,9 @@ public final class BalanceRegions implements Scheduler {
   }
 
   /**
-   * Returns how full a store is. The score is the number of its bytes while there is enough space. Between
-   * high-space-ratio and low-space-ratio the weight of the bytes grows. Beyond that, only the missing free space counts
-   * (similar to TiKV's PD, core/store.go, regionScoreV1).
+   * Returns how full a store is. The score is the number of its bytes while there is enough space.
+   * Between high-space-ratio and low-space-ratio the weight of the bytes grows. Beyond that, only
+   * the missing free space counts (similar to TiKV's PD, core/store.go, regionScoreV1).
    */
   static double score(StoreView store, ScheduleConfig scheduleConfig) {
     return StoreFilterReason.isLowOnSpace(store, scheduleConfig)

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A snapshot of the cluster for the schedulers: stores with their totals, regions in key order, and the regions of each
- * store. Immutable. It is built in one pass over the regions, so that a round with a hundred thousand of them is cheap.
+ * A snapshot of the cluster for the schedulers: stores with their totals, regions in key order, and
+ * the regions of each store. Immutable. It is built in one pass over the regions, so that a round
+ * with a hundred thousand of them is cheap.
  */
 public final class ClusterView {
   /** Minimum size that a region counts with, since many empty regions are also a load. */
@@ -80,8 +81,8 @@ public final class ClusterView {
    * @param facts the stores, with empty totals
    * @param reported the regions in key order
    * @param nowNanos current time of the clock used for the heartbeats
-   * @param round increases by one with each scheduling round; selects where schedulers start that cannot check
-   *     everything
+   * @param round increases by one with each scheduling round; selects where schedulers start that
+   *     cannot check everything
    */
   public static ClusterView of(
       Collection<StoreView> facts,
@@ -196,7 +197,10 @@ public final class ClusterView {
     return zones;
   }
 
-  /** Returns whether a transfer for balance would not take the leader out of the region's preferred zone. */
+  /**
+   * Returns whether a transfer for balance would not take the leader out of the region's preferred
+   * zone.
+   */
   boolean keepsZone(RegionInfo region, int from, int to) {
     KeyRange range = region.descriptor().range();
     return !zones.contains(range, stores[from].store())
@@ -207,7 +211,10 @@ public final class ClusterView {
     return !corruptReplicas.isEmpty();
   }
 
-  /** Returns the region's replicas whose data differs from the leader's, as reported by their stores. */
+  /**
+   * Returns the region's replicas whose data differs from the leader's, as reported by their
+   * stores.
+   */
   Set<Long> corruptReplicas(RegionId region) {
     return corruptReplicas.isEmpty() ? Set.of() : corruptReplicas.getOrDefault(region, Set.of());
   }
@@ -264,9 +271,9 @@ public final class ClusterView {
   }
 
   /**
-   * Returns the indexes of irregular regions in ascending order. They have another number of replicas than the first
-   * region, or a replica that is a learner, down, or on an unknown store. All other regions differ only in their
-   * stores.
+   * Returns the indexes of irregular regions in ascending order. They have another number of
+   * replicas than the first region, or a replica that is a learner, down, or on an unknown store.
+   * All other regions differ only in their stores.
    */
   int[] odd() {
     return odd;

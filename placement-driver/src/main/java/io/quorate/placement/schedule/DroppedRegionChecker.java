@@ -7,15 +7,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Merges the emptied regions of dropped namespaces into their left neighbours. The keys that such a neighbour gains belong to no
- * namespace, so no request names them. Only the empty region moves. Pure.
+ * Merges the emptied regions of dropped namespaces into their left neighbours. The keys that such a
+ * neighbour gains belong to no namespace, so no request names them. Only the empty region moves.
+ * Pure.
  */
 public final class DroppedRegionChecker {
   private static final String NAME = "dropped-region-checker";
 
   private DroppedRegionChecker() {}
 
-  /** Returns the next operators for these regions of dropped namespaces, in which nothing is left. */
+  /**
+   * Returns the next operators for these regions of dropped namespaces, in which nothing is left.
+   */
   public static List<Operator> plan(
       ClusterView view, ScheduleConfig config, Set<RegionId> emptied) {
     int capacity = config.count(Setting.MERGE_SCHEDULE_LIMIT) - view.running(Operator.Kind.MERGE);

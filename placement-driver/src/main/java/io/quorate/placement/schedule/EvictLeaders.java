@@ -8,8 +8,8 @@ public final class EvictLeaders implements Scheduler {
   public static final String NAME = "evict-leader-scheduler";
 
   /**
-   * Maximum number of concurrent transfers. It is higher than for balancing, because the process waits for them before
-   * it stops.
+   * Maximum number of concurrent transfers. It is higher than for balancing, because the process
+   * waits for them before it stops.
    */
   private static final int IN_PROGRESS_MAX = 64;
 

@@ -10,29 +10,45 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * Balances the load of clients. The leadership of a hot region moves to the follower whose store has the least load. If
- * the writes to replicas overload a store, a replica moves. The source must remain at least as loaded as the target, so
- * that a hot region does not move back and forth (as in TiKV's PD, schedulers/hot_region.go).
+ * Balances the load of clients. The leadership of a hot region moves to the follower whose store
+ * has the least load. If the writes to replicas overload a store, a replica moves. The source must
+ * remain at least as loaded as the target, so that a hot region does not move back and forth (as in
+ * TiKV's PD, schedulers/hot_region.go).
  */
 public final class HotRegions implements Scheduler {
   public static final String NAME = "balance-hot-region-scheduler";
 
-  /** Number of heartbeats that a region needs to count as hot, and of consecutive hot ones before its leader is transferred. */
+  /**
+   * Number of heartbeats that a region needs to count as hot, and of consecutive hot ones before
+   * its leader is transferred.
+   */
   private static final int SAMPLES_MIN = 3;
 
-  /** Number of consecutive hot heartbeats before a replica moves. A burst would be over before the move. */
+  /**
+   * Number of consecutive hot heartbeats before a replica moves. A burst would be over before the
+   * move.
+   */
   private static final int REPLICA_SAMPLES_MIN = RegionLoad.RECENT;
 
-  /** Maximum number of hot regions of a store that are checked, the hottest first (as in TiKV's PD, TopN). */
+  /**
+   * Maximum number of hot regions of a store that are checked, the hottest first (as in TiKV's PD,
+   * TopN).
+   */
   private static final int TOP = 60;
 
   /** Minimum ratio of a store's load to the average. */
   private static final double ABOVE = 1.05;
 
-  /** Minimum difference of two stores, in loads of the region. A smaller one could be noise, and a move writes the whole region. */
+  /**
+   * Minimum difference of two stores, in loads of the region. A smaller one could be noise, and a
+   * move writes the whole region.
+   */
   private static final double REPLICA_GAIN = 2;
 
-  /** Share of its load by which equally used stores can differ, for example while one of them compacts. */
+  /**
+   * Share of its load by which equally used stores can differ, for example while one of them
+   * compacts.
+   */
   private static final double NOISE = 0.25;
 
   /** Regions with less than this share of min-hot-byte-rate count as without load. */
@@ -59,8 +75,9 @@ public final class HotRegions implements Scheduler {
   }
 
   /**
-   * Returns whether moving a load from one store to another leaves them further apart than they are. The schedulers that balance
-   * sizes and numbers avoid this: this scheduler would move a hot region the other way, and they would answer that again.
+   * Returns whether moving a load from one store to another leaves them further apart than they
+   * are. The schedulers that balance sizes and numbers avoid this: this scheduler would move a hot
+   * region the other way, and they would answer that again.
    */
   static boolean worsensLoad(
       double load, double source, double target, ScheduleConfig scheduleConfig) {
@@ -81,7 +98,10 @@ public final class HotRegions implements Scheduler {
     return schedulingPlan.planned();
   }
 
-  /** Tries every store, the busiest first: that one may lead a single hot region, which no transfer helps. */
+  /**
+   * Tries every store, the busiest first: that one may lead a single hot region, which no transfer
+   * helps.
+   */
   private static boolean planLeader(SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
     if (busiest(schedulingPlan, store -> store.tally().leaderLoad()) < 0) {
       return false;
@@ -254,8 +274,9 @@ public final class HotRegions implements Scheduler {
   }
 
   /**
-   * Returns whether a replica with this load should move between stores with these loads. Among many stores the two extremes of
-   * the noise are far apart, so one of the stores must also be far from the mean.
+   * Returns whether a replica with this load should move between stores with these loads. Among
+   * many stores the two extremes of the noise are far apart, so one of the stores must also be far
+   * from the mean.
    */
   private static boolean isWorthAMove(double load, double source, double target, double mean) {
     return load > 0
@@ -263,7 +284,9 @@ public final class HotRegions implements Scheduler {
         && (source >= mean * (1 + NOISE) || target <= mean * (1 - 2 * NOISE));
   }
 
-  /** Returns the store with the highest load if it is clearly above the mean; -1 if there is none. */
+  /**
+   * Returns the store with the highest load if it is clearly above the mean; -1 if there is none.
+   */
   private static int busiest(SchedulingPlan schedulingPlan, ToDoubleFunction<StoreView> load) {
     int busiest = -1;
     double highest = mean(schedulingPlan, load) * ABOVE;

@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Measures how far apart replicas are by the location labels of their stores. Created once per view. Locations are
- * mapped to numbers, so that checking a hundred thousand regions is cheap. Immutable.
+ * Measures how far apart replicas are by the location labels of their stores. Created once per
+ * view. Locations are mapped to numbers, so that checking a hundred thousand regions is cheap.
+ * Immutable.
  */
 final class Isolation {
   /**
-   * Factor between two levels. A difference at one level outweighs all differences at lower levels (as in TiKV's PD,
-   * core/store.go, DistinctScore).
+   * Factor between two levels. A difference at one level outweighs all differences at lower levels
+   * (as in TiKV's PD, core/store.go, DistinctScore).
    */
   private static final double WIDER = 100;
 
@@ -47,7 +48,10 @@ final class Isolation {
     }
   }
 
-  /** Returns the distance of the store from the others; greater is better. An index of -1 stands for no store. */
+  /**
+   * Returns the distance of the store from the others; greater is better. An index of -1 stands for
+   * no store.
+   */
   double score(int store, int[] others) {
     double score = 0;
     for (int other : others) {
@@ -87,7 +91,10 @@ final class Isolation {
     return levels == 0;
   }
 
-  /** Returns whether no other choice of stores could spread the replicas further, so that no search is necessary. */
+  /**
+   * Returns whether no other choice of stores could spread the replicas further, so that no search
+   * is necessary.
+   */
   boolean isWidest(int[] stores) {
     for (int i = 0; i < levels; i++) {
       int distinct = 0;

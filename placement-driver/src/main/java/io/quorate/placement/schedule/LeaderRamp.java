@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the leaders that balancing gives to a store that has just started, or that was too slow for a transfer. Its share of the
- * mean number of leaders grows from 0 to 1. Not thread-safe; part of the {@link OperatorController}. Times are nanoseconds.
+ * Limits the leaders that balancing gives to a store that has just started, or that was too slow
+ * for a transfer. Its share of the mean number of leaders grows from 0 to 1. Not thread-safe; part
+ * of the {@link OperatorController}. Times are nanoseconds.
  */
 final class LeaderRamp {
   /** A transfer normally takes milliseconds, and the region accepts no writes meanwhile. */

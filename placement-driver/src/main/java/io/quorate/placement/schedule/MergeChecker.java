@@ -14,10 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges small neighbouring regions. It excludes regions that were split recently, are hot or have missing or unhealthy
- * replicas. But if a split was made to spread load and lowered the throughput, it is undone early. The replicas of the
- * smaller region first move to the stores of the other one. Then the right region is merged into the left one (as in
- * TiKV's PD, schedule/checker/merge_checker.go).
+ * Merges small neighbouring regions. It excludes regions that were split recently, are hot or have
+ * missing or unhealthy replicas. But if a split was made to spread load and lowered the throughput,
+ * it is undone early. The replicas of the smaller region first move to the stores of the other one.
+ * Then the right region is merged into the left one (as in TiKV's PD,
+ * schedule/checker/merge_checker.go).
  */
 public final class MergeChecker implements Scheduler {
   public static final String NAME = "merge-checker";
@@ -159,8 +160,8 @@ public final class MergeChecker implements Scheduler {
   }
 
   /**
-   * Returns the steps that move the replicas, one after the other, to the stores of the other region. Empty if one of
-   * these stores accepts no replica.
+   * Returns the steps that move the replicas, one after the other, to the stores of the other
+   * region. Empty if one of these stores accepts no replica.
    */
   static List<Step> align(
       SchedulingPlan schedulingPlan,

@@ -35,7 +35,10 @@ public record Operator(String by, Kind kind, RegionInfo region, List<Step> steps
     return region.descriptor().id();
   }
 
-  /** Returns the regions that this operator merges into its region. If they change, the operator may have to end. */
+  /**
+   * Returns the regions that this operator merges into its region. If they change, the operator may
+   * have to end.
+   */
   public List<RegionId> rights() {
     return steps.stream()
         .filter(Step.Merge.class::isInstance)

@@ -10,15 +10,15 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the steps that change a region's replicas, one peer at a time. Selects new leaders and target stores.
- * Stateless.
+ * Builds the steps that change a region's replicas, one peer at a time. Selects new leaders and
+ * target stores. Stateless.
  */
 final class OperatorBuilder {
   private OperatorBuilder() {}
 
   /**
-   * Adds a replica on the target and then removes the old one. If the old one is the leader, the leadership is
-   * transferred first.
+   * Adds a replica on the target and then removes the old one. If the old one is the leader, the
+   * leadership is transferred first.
    */
   static List<Step> replace(
       SchedulingPlan schedulingPlan, RegionInfo region, Peer old, StoreId target) {
@@ -49,7 +49,10 @@ final class OperatorBuilder {
     return region.leader().filter(leader -> leader.replica() == peer.replica()).isPresent();
   }
 
-  /** Returns the store of the next leader: the new replica's store, or that of a follower if it has fewer leaders. */
+  /**
+   * Returns the store of the next leader: the new replica's store, or that of a follower if it has
+   * fewer leaders.
+   */
   private static StoreId successor(
       SchedulingPlan schedulingPlan, RegionInfo region, Peer old, StoreId target) {
     int newcomer = schedulingPlan.view().indexOf(target);
@@ -62,7 +65,10 @@ final class OperatorBuilder {
     return otherIsIdler ? schedulingPlan.store(other).id() : target;
   }
 
-  /** Returns the store with the fewest leaders among those of healthy followers that may lead; -1 if there is none. */
+  /**
+   * Returns the store with the fewest leaders among those of healthy followers that may lead; -1 if
+   * there is none.
+   */
   static int follower(SchedulingPlan schedulingPlan, RegionInfo region, IntPredicate also) {
     int best = -1;
     List<Peer> peers = region.descriptor().peers();
@@ -94,8 +100,8 @@ final class OperatorBuilder {
   }
 
   /**
-   * Returns the best store for another replica: the farthest from the others, then the least loaded. -1 if no store is
-   * allowed.
+   * Returns the best store for another replica: the farthest from the others, then the least
+   * loaded. -1 if no store is allowed.
    *
    * @param others indexes of the stores whose replicas stay
    * @param atLeast minimum distance from the others; exclusive if {@code strictly}

@@ -24,15 +24,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Tracks the running operators in one term of PD's leader. A step is complete only when a heartbeat shows its result,
- * not when a command was answered. If a region's members do not match the steps, its operator ends. Callers pass the
- * time in nanoseconds. Not thread-safe: the ScheduleHost uses it under its lock.
+ * Tracks the running operators in one term of PD's leader. A step is complete only when a heartbeat
+ * shows its result, not when a command was answered. If a region's members do not match the steps,
+ * its operator ends. Callers pass the time in nanoseconds. Not thread-safe: the ScheduleHost uses
+ * it under its lock.
  */
 public final class OperatorController {
   private static final int ENDED_KEPT = 1_000;
   private static final long MILLION = 1_000_000L;
 
-  /** Time limit of a step in milliseconds for each MiB of the region (as in TiKV's PD, operator/step.go). */
+  /**
+   * Time limit of a step in milliseconds for each MiB of the region (as in TiKV's PD,
+   * operator/step.go).
+   */
   private static final long FAST_MILLIS_PER_MIB = 600;
 
   private static final long SLOW_MILLIS_PER_MIB = 6_000;
@@ -142,8 +146,8 @@ public final class OperatorController {
   }
 
   /**
-   * Processes the report of a region's leader. Completes the steps that the report shows as done, and returns the next
-   * command.
+   * Processes the report of a region's leader. Completes the steps that the report shows as done,
+   * and returns the next command.
    */
   public Optional<Dispatch> heard(RegionInfo region, long nowNanos) {
     Progress progress = running.get(region.descriptor().id());
@@ -168,8 +172,8 @@ public final class OperatorController {
   }
 
   /**
-   * Returns why the members are unexpected. Valid are the members before the current step, or after it if it is done
-   * but not confirmed yet.
+   * Returns why the members are unexpected. Valid are the members before the current step, or after
+   * it if it is done but not confirmed yet.
    */
   private static Optional<String> unexpectedMembers(Progress progress, RegionInfo region) {
     List<Peer> members = membersBefore(progress);
@@ -265,7 +269,10 @@ public final class OperatorController {
     return due;
   }
 
-  /** Records a transfer that is overdue. Returns whether it ends: only one that is the whole of a scheduler's operator does. */
+  /**
+   * Records a transfer that is overdue. Returns whether it ends: only one that is the whole of a
+   * scheduler's operator does.
+   */
   private boolean isSlowTransfer(Progress progress, RegionInfo region, long nowNanos) {
     Operator operator = progress.operator();
     if (!(operator.steps().get(progress.step()) instanceof Step.TransferLeader transfer)
@@ -280,8 +287,9 @@ public final class OperatorController {
   }
 
   /**
-   * Returns why the step can no longer succeed. A transfer is cancelled as soon as its target is unavailable, since
-   * another store can take the leadership. A new replica is cancelled only when its store is down or being drained.
+   * Returns why the step can no longer succeed. A transfer is cancelled as soon as its target is
+   * unavailable, since another store can take the leadership. A new replica is cancelled only when
+   * its store is down or being drained.
    */
   private static Optional<String> failureReason(
       Step step, Predicate<StoreId> lost, Predicate<StoreId> silent) {
@@ -319,7 +327,10 @@ public final class OperatorController {
     return nowNanos - progress.endedNanos() < scheduleConfig.nanos(Setting.OPERATOR_RETRY_PAUSE);
   }
 
-  /** Ends the region's operator. Returns false if there is none. The checkers clean up after its completed steps. */
+  /**
+   * Ends the region's operator. Returns false if there is none. The checkers clean up after its
+   * completed steps.
+   */
   public boolean cancel(RegionId region, String reason, long nowNanos) {
     Progress progress = running.get(region);
     if (progress != null) {

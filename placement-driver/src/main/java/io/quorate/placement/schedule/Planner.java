@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Plans one scheduling round. The schedulers run one after the other, and each takes the operators of the previous ones
- * into account. Stateless.
+ * Plans one scheduling round. The schedulers run one after the other, and each takes the operators
+ * of the previous ones into account. Stateless.
  */
 public final class Planner {
   private Planner() {}

@@ -24,7 +24,10 @@ public record PreferredZones(
 
   private static final String LABEL = "zone";
 
-  /** @throws IllegalArgumentException unless the items are at most one {@code ZONE}, and one {@code NAMESPACE=ZONE} for each namespace */
+  /**
+   * @throws IllegalArgumentException unless the items are at most one {@code ZONE}, and one
+   *     {@code NAMESPACE=ZONE} for each namespace
+   */
   static PreferredZones parse(List<String> items) {
     Map<String, String> zones = new HashMap<>();
     for (String item : items) {

@@ -10,16 +10,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the configured number of voters for every region, on available stores, as far apart as the location labels
- * allow. It corrects in this order: unneeded learners, replicas of removed servers, lost replicas, missing replicas, surplus replicas, replicas on
- * draining stores, and badly placed replicas (as in TiKV's PD, schedule/checker/replica_checker.go).
+ * Keeps the configured number of voters for every region, on available stores, as far apart as the
+ * location labels allow. It corrects in this order: unneeded learners, replicas of removed servers,
+ * lost replicas, missing replicas, surplus replicas, replicas on draining stores, and badly placed
+ * replicas (as in TiKV's PD, schedule/checker/replica_checker.go).
  */
 public final class ReplicaChecker implements Scheduler {
   public static final String NAME = "replica-checker";
 
   /**
-   * Maximum number of searches for a target store in one round. It keeps the round short when thousands of regions have
-   * no possible target.
+   * Maximum number of searches for a target store in one round. It keeps the round short when
+   * thousands of regions have no possible target.
    */
   private static final int SEARCHES_PER_ROUND = 4_096;
 
@@ -86,9 +87,9 @@ public final class ReplicaChecker implements Scheduler {
     }
 
     /**
-     * Returns the regions to check. Without location labels these are few: the irregular ones, those on stores that are
-     * lost or being emptied, and those with damaged replicas. So a round does not visit a hundred thousand healthy
-     * regions.
+     * Returns the regions to check. Without location labels these are few: the irregular ones,
+     * those on stores that are lost or being emptied, and those with damaged replicas. So a round
+     * does not visit a hundred thousand healthy regions.
      */
     private int[] suspects() {
       ClusterView view = schedulingPlan.view();
@@ -212,7 +213,10 @@ public final class ReplicaChecker implements Scheduler {
       return store >= 0 && kind.test(schedulingPlan.store(store));
     }
 
-    /** Moves the voter of a removed server. If no store can take it, the region shrinks, as a cluster of etcd does. */
+    /**
+     * Moves the voter of a removed server. If no store can take it, the region shrinks, as a
+     * cluster of etcd does.
+     */
     private SchedulingDecision leave(RegionInfo region, Peer peer, int voters) {
       if (voters <= wanted) {
         SchedulingDecision moved = replace(region, peer, "on a removed server");
@@ -230,7 +234,10 @@ public final class ReplicaChecker implements Scheduler {
               () -> peer + " is on a removed server, but the other voters have no majority");
     }
 
-    /** If no voting store takes a missing replica, a learner copies the region, and votes when its server is promoted. */
+    /**
+     * If no voting store takes a missing replica, a learner copies the region, and votes when its
+     * server is promoted.
+     */
     private SchedulingDecision orOnLearner(
         SchedulingDecision repair, RegionInfo region, @Nullable Peer lost) {
       int learner = repair.isPlanned()
@@ -244,7 +251,10 @@ public final class ReplicaChecker implements Scheduler {
               "a replica is missing");
     }
 
-    /** Returns a store that could hold a replica in the place of the old one, but for such a reason; -1 if there is none. */
+    /**
+     * Returns a store that could hold a replica in the place of the old one, but for such a reason;
+     * -1 if there is none.
+     */
     private int anyStore(RegionInfo region, @Nullable Peer old, Predicate<StoreFilterReason> only) {
       int[] others = schedulingPlan.storesOf(region, old);
       for (int store = 0; store < schedulingPlan.storeCount(); store++) {
@@ -265,8 +275,8 @@ public final class ReplicaChecker implements Scheduler {
     }
 
     /**
-     * Replaces a replica whose data differs from the leader's. If no other store accepts a replica, it is recreated on
-     * the same store.
+     * Replaces a replica whose data differs from the leader's. If no other store accepts a replica,
+     * it is recreated on the same store.
      */
     private SchedulingDecision replaceCorrupt(RegionInfo region, Peer bad, int voters) {
       List<Peer> peers = region.descriptor().peers();
@@ -348,7 +358,8 @@ public final class ReplicaChecker implements Scheduler {
     }
 
     /**
-     * Returns the voter that is the least useful: on a store with problems, close to the others, or on a full store.
+     * Returns the voter that is the least useful: on a store with problems, close to the others, or
+     * on a full store.
      */
     private Peer worst(RegionInfo region) {
       List<Peer> peers = region.descriptor().peers();

@@ -3,13 +3,14 @@ package io.quorate.placement.schedule;
 import io.quorate.model.RegionId;
 
 /**
- * Assigns ids to new replicas, from blocks that are allocated by PD's log. The id of a new replica must be greater than
- * those of all former replicas of its region: stores keep tombstones by id and reject older replicas. Not thread-safe:
- * the ScheduleHost uses it under its lock.
+ * Assigns ids to new replicas, from blocks that are allocated by PD's log. The id of a new replica
+ * must be greater than those of all former replicas of its region: stores keep tombstones by id and
+ * reject older replicas. Not thread-safe: the ScheduleHost uses it under its lock.
  *
- * <p>Ids increase with each admitted operator, and the blocks increase from leader to leader. Only the initial replicas
- * of a region need attention. Their ids were allocated in one block with the region's own id. So an id from another
- * block that is greater than the region's id is greater than all of them.
+ * <p>Ids increase with each admitted operator, and the blocks increase from leader to leader. Only
+ * the initial replicas of a region need attention. Their ids were allocated in one block with the
+ * region's own id. So an id from another block that is greater than the region's id is greater than
+ * all of them.
  */
 public final class ReplicaIds {
   /** The next block is requested when fewer ids are left. */
@@ -18,7 +19,10 @@ public final class ReplicaIds {
   private long next = 1;
   private long last;
 
-  /** Adds an allocated block: {@code (newLast - count, newLast]}. Only the block with the greatest ids is used. */
+  /**
+   * Adds an allocated block: {@code (newLast - count, newLast]}. Only the block with the greatest
+   * ids is used.
+   */
   public void give(long newLast, int count) {
     if (newLast > last) {
       last = newLast;

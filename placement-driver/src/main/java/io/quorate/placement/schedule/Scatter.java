@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Distributes the leaders and replicas of a key range evenly over the stores, regardless of their size. After a bulk
- * split the new regions are empty, all on the same stores, and about to receive writes.
+ * Distributes the leaders and replicas of a key range evenly over the stores, regardless of their
+ * size. After a bulk split the new regions are empty, all on the same stores, and about to receive
+ * writes.
  */
 public final class Scatter implements Scheduler {
   public static final String NAME = "scatter-range-scheduler";

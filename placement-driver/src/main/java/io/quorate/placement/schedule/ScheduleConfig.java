@@ -38,8 +38,8 @@ public final class ScheduleConfig {
   }
 
   /**
-   * Returns a copy with one changed setting. Throws {@link IllegalArgumentException} with a one-line message if the
-   * value is invalid.
+   * Returns a copy with one changed setting. Throws {@link IllegalArgumentException} with a
+   * one-line message if the value is invalid.
    */
   public ScheduleConfig with(Setting setting, String text) {
     Map<Setting, String> changed = new EnumMap<>(texts);
@@ -109,7 +109,7 @@ public final class ScheduleConfig {
   }
 
   private void check() {
-    var unused = PreferredZones.parse(names(Setting.PREFERRED_ZONE));
+    PreferredZones.parse(names(Setting.PREFERRED_ZONE));
     if (ratio(Setting.HIGH_SPACE_RATIO) > ratio(Setting.LOW_SPACE_RATIO)) {
       throw new IllegalArgumentException("--high-space-ratio must not be above --low-space-ratio");
     }

@@ -4,14 +4,19 @@ import io.quorate.placement.registry.RegionInfo;
 import java.util.List;
 
 /**
- * Plans operators by one placement rule. Deterministic and stateless: the same view and settings give the same
- * operators.
+ * Plans operators by one placement rule. Deterministic and stateless: the same view and settings
+ * give the same operators.
  */
 public interface Scheduler {
-  /** Returns the name, which operators also show. It is the name in TiKV's PD if the scheduler exists there. */
+  /**
+   * Returns the name, which operators also show. It is the name in TiKV's PD if the scheduler
+   * exists there.
+   */
   String name();
 
-  /** Returns new operators: at most one per region, and none for a region with a running operator. */
+  /**
+   * Returns new operators: at most one per region, and none for a region with a running operator.
+   */
   List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig);
 
   /** Returns the decision for one region, from the same code as {@link #plan}. */

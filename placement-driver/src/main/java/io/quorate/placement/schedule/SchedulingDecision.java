@@ -11,7 +11,10 @@ public sealed interface SchedulingDecision {
     }
   }
 
-  /** No operator is planned. The message is created lazily, since one round rejects thousands of regions. */
+  /**
+   * No operator is planned. The message is created lazily, since one round rejects thousands of
+   * regions.
+   */
   record Nothing(Supplier<String> words) implements SchedulingDecision {
     @Override
     public String why() {

@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains what is planned for a region or store, or why nothing is, with the messages of the schedulers. Stateless.
+ * Explains what is planned for a region or store, or why nothing is, with the messages of the
+ * schedulers. Stateless.
  */
 public final class SchedulingDiagnostics {
   /** Maximum number of regions in one response. */
@@ -41,8 +42,8 @@ public final class SchedulingDiagnostics {
   }
 
   /**
-   * Describes the state of the store and whether it receives and gives replicas. If it is being emptied, lists the
-   * remaining replicas and the reasons.
+   * Describes the state of the store and whether it receives and gives replicas. If it is being
+   * emptied, lists the remaining replicas and the reasons.
    */
   public static List<String> store(ClusterView view, ScheduleConfig scheduleConfig, StoreId id) {
     List<String> lines = new ArrayList<>();

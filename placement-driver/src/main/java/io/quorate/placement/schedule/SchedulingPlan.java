@@ -12,11 +12,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operators planned so far, and a copy of the view's store totals that includes their effect. So one round does not
- * send everything to the same store. Not thread-safe; used within one call of a scheduler.
+ * The operators planned so far, and a copy of the view's store totals that includes their effect.
+ * So one round does not send everything to the same store. Not thread-safe; used within one call of
+ * a scheduler.
  */
 final class SchedulingPlan {
-  /** Smaller replicas count only a fifth against the store limits (as in TiKV's PD, schedule/operator/influence.go). */
+  /**
+   * Smaller replicas count only a fifth against the store limits (as in TiKV's PD,
+   * schedule/operator/influence.go).
+   */
   private static final long SMALL_BYTES = 20L << 20;
 
   private static final double SMALL_COST = 0.2;

@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Names, defaults and bounds of all scheduler settings. The names are those of TiKV's PD if the setting exists there.
- * The command line, the configuration file and the help text are generated from this list.
+ * Names, defaults and bounds of all scheduler settings. The names are those of TiKV's PD if the
+ * setting exists there. The command line, the configuration file and the help text are generated
+ * from this list.
  */
 public enum Setting {
   MAX_REPLICAS("max-replicas", Kind.COUNT, "3", 1, 7, "Replicas of each region."),

@@ -15,12 +15,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** One change of a region, made by one command. Only a heartbeat of the region's leader shows that it is complete. */
+/**
+ * One change of a region, made by one command. Only a heartbeat of the region's leader shows that
+ * it is complete.
+ */
 public sealed interface Step {
   /** Returns whether the reported region shows the result of this step. */
   boolean isDone(RegionInfo region);
 
-  /** Returns the command for the leader's store; empty if the region's current state does not allow it. */
+  /**
+   * Returns the command for the leader's store; empty if the region's current state does not allow
+   * it.
+   */
   Optional<PlacementCommand> order(RegionInfo region);
 
   /** Returns the members after this step. */
@@ -109,7 +115,10 @@ public sealed interface Step {
     }
   }
 
-  /** Transfers the leadership from one store to another. Also complete if a third store became the leader. */
+  /**
+   * Transfers the leadership from one store to another. Also complete if a third store became the
+   * leader.
+   */
   record TransferLeader(StoreId from, StoreId to) implements Step {
     @Override
     public boolean isDone(RegionInfo region) {
@@ -212,8 +221,8 @@ public sealed interface Step {
     }
 
     /**
-     * Returns why the merge can no longer succeed. The left region's store would reject it forever, and the running
-     * operator would block all other changes of both regions.
+     * Returns why the merge can no longer succeed. The left region's store would reject it forever,
+     * and the running operator would block all other changes of both regions.
      */
     Optional<String> mergeFailureReason(
         RegionInfo left, Function<RegionId, Optional<RegionInfo>> regions) {

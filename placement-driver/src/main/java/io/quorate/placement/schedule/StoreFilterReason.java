@@ -3,7 +3,10 @@ package io.quorate.placement.schedule;
 import io.quorate.model.StoreDescriptor;
 import org.jspecify.annotations.Nullable;
 
-/** Reasons why a store does not receive or give a replica or leader. Planning and diagnostics share these filters. */
+/**
+ * Reasons why a store does not receive or give a replica or leader. Planning and diagnostics share
+ * these filters.
+ */
 public enum StoreFilterReason {
   RETIRED("it is retired"),
   DRAINING("it is being drained"),
@@ -25,8 +28,8 @@ public enum StoreFilterReason {
   LEARNER("its server is a learner, and receives only missing replicas");
 
   /**
-   * With fewer regions, a fixed amount of free space is sufficient regardless of the ratio. This helps small clusters
-   * on shared disks.
+   * With fewer regions, a fixed amount of free space is sufficient regardless of the ratio. This
+   * helps small clusters on shared disks.
    */
   private static final int FEW_REGIONS = 100;
 

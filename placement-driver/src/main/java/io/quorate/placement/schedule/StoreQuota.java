@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits how fast replicas are added to and removed from each store, with one token bucket for each direction.
- * store-limit-add-peer and store-limit-remove-peer are the rates. A single operator may overdraw a bucket; the next
- * ones wait. Not thread-safe; part of the {@link OperatorController}.
+ * Limits how fast replicas are added to and removed from each store, with one token bucket for each
+ * direction. store-limit-add-peer and store-limit-remove-peer are the rates. A single operator may
+ * overdraw a bucket; the next ones wait. Not thread-safe; part of the {@link OperatorController}.
  */
 final class StoreQuota {
   /** Capacity of a bucket in seconds of its rate, at least one replica. */

@@ -60,7 +60,8 @@ public record StoreView(
   /**
    * What the store limits allow now, in replicas of normal size.
    *
-   * @param leaderShare below 1: balancing gives the store only this share of the mean number of leaders
+   * @param leaderShare below 1: balancing gives the store only this share of the mean number of
+   *     leaders
    */
   public record Quota(double add, double remove, double leaderShare) {
     public Quota(double add, double remove) {
@@ -120,7 +121,10 @@ public record StoreView(
     return store.id();
   }
 
-  /** Returns whether the administrative state is "in service": not draining, in maintenance or retired. */
+  /**
+   * Returns whether the administrative state is "in service": not draining, in maintenance or
+   * retired.
+   */
   public boolean isMeantToServe() {
     return store.state() == StoreDescriptor.State.UP;
   }

@@ -44,7 +44,10 @@ class FeatureLevelRuleTest {
     return reported;
   }
 
-  /** A rolling upgrade of all six processes in any order: the level rises with the last one, however often one goes back. */
+  /**
+   * A rolling upgrade of all six processes in any order: the level rises with the last one, however
+   * often one goes back.
+   */
   @Test
   void levelRisesWithTheLastProcessOfAnUpgrade() {
     ClusterImage image = threeStores();

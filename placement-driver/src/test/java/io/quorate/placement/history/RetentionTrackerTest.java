@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Runs one term of a leader for days, with a clock that the test moves and that overflows on the way. */
+/**
+ * Runs one term of a leader for days, with a clock that the test moves and that overflows on the
+ * way.
+ */
 class RetentionTrackerTest {
   private static final long STEP_SECONDS = 15;
   private static final long HOUR_SECONDS = 3600;

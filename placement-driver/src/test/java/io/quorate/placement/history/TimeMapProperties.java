@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Compares the map of times with a list that keeps every sample. */
 class TimeMapProperties {
   /**
-   * The result is never newer than that of the complete list, and older by at most a part of the age. The map stays
-   * small.
+   * The result is never newer than that of the complete list, and older by at most a part of the
+   * age. The map stays small.
    */
   @Seeds(100)
   void resultsAreCloseAndConservative(long seed) {
@@ -100,8 +100,8 @@ class TimeMapProperties {
   }
 
   /**
-   * Simulates several leaders, one after the other. History is kept at least as long as configured, regardless of their
-   * wall clocks.
+   * Simulates several leaders, one after the other. History is kept at least as long as configured,
+   * regardless of their wall clocks.
    */
   @Seeds(100)
   void historyIsKeptAtLeastAsLongAsConfigured(long seed) {
@@ -155,8 +155,8 @@ class TimeMapProperties {
   }
 
   /**
-   * Compaction and samples are due at the same interval, and only one record is written at a time. The samples must not
-   * delay the compaction.
+   * Compaction and samples are due at the same interval, and only one record is written at a time.
+   * The samples must not delay the compaction.
    */
   @Test
   void historyExpiresWhileRevisionTimesAreRecorded() {

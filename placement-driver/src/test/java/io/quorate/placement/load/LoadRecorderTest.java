@@ -137,7 +137,10 @@ class LoadRecorderTest {
     assertThat(shown.getRows(hot).getRegionId()).isEqualTo(7_655);
   }
 
-  /** Memory and responses stay bounded, time has no holes, and no load is lost, however regions split and merge. */
+  /**
+   * Memory and responses stay bounded, time has no holes, and no load is lost, however regions
+   * split and merge.
+   */
   @Test
   void historyIsBoundedAndKeepsItsSums() {
     Random random = new Random(3);

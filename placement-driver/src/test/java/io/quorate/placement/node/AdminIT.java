@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a real PD with simulated stores that only send messages. Checks requests of administrators and the resulting
- * commands in heartbeat responses.
+ * Runs a real PD with simulated stores that only send messages. Checks requests of administrators
+ * and the resulting commands in heartbeat responses.
  */
 class AdminIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -266,8 +266,8 @@ class PlacementNodeIT {
   }
 
   /**
-   * Every later oracle response must contain an acknowledged compacted revision, after changes of leader and after a
-   * restart of all members.
+   * Every later oracle response must contain an acknowledged compacted revision, after changes of
+   * leader and after a restart of all members.
    */
   @Test
   void compactedRevisionNeverDecreasesAcrossFailoversAndRestarts() throws Exception {
@@ -322,8 +322,8 @@ class PlacementNodeIT {
   }
 
   /**
-   * A barrier stops the GC safe point but not the compacted revision. It survives a change of leader and expires
-   * without renewals.
+   * A barrier stops the GC safe point but not the compacted revision. It survives a change of
+   * leader and expires without renewals.
    */
   @Test
   void barriersHoldTheGcSafePointUntilTheyExpire() throws Exception {

@@ -29,9 +29,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs three PD members on a simulated log with elections, crashes, lost proposals, failed ReadIndex requests, and
- * pauses between the confirmation of leadership and the response. Clients accept every response from every leader,
- * however late. So the checked properties must hold without the additional checks of the stores.
+ * Runs three PD members on a simulated log with elections, crashes, lost proposals, failed
+ * ReadIndex requests, and pauses between the confirmation of leadership and the response. Clients
+ * accept every response from every leader, however late. So the checked properties must hold
+ * without the additional checks of the stores.
  */
 class OracleSimulation {
   private static final long MILLISECOND = 1_000_000;

@@ -1,5 +1,6 @@
 package io.quorate.placement.oracle;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.Membership;
@@ -69,7 +70,7 @@ final class PausingLog<R> implements ReplicatedLog<R> {
 
   private CompletableFuture<ReadPoint> paused(CompletableFuture<ReadPoint> confirmation) {
     CompletableFuture<ReadPoint> late = new CompletableFuture<>();
-    var unused = confirmation.whenComplete((point, failure) -> {
+    Futures.onComplete(confirmation, (point, failure) -> {
       long pause = scheduler.chance(0.2) ? scheduler.pick(0, pauseMaxNanos) : 0;
       scheduler.after(pause, () -> {
         if (failure != null) {

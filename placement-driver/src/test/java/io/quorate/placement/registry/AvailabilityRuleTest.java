@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks the availability of a region with three voters on the stores 1 to 3 (replicas 11 to 13) and a learner on store
- * 4.
+ * Checks the availability of a region with three voters on the stores 1 to 3 (replicas 11 to 13)
+ * and a learner on store 4.
  */
 class AvailabilityRuleTest {
   private static final List<Peer> PEERS = List.of(
@@ -32,8 +32,8 @@ class AvailabilityRuleTest {
       new Peer(new StoreId(4), 14, PeerRole.LEARNER));
 
   /**
-   * Columns: stores that are up, the leader's store (0: none), whether its report is recent, replicas that are down,
-   * full stores, expected result.
+   * Columns: stores that are up, the leader's store (0: none), whether its report is recent,
+   * replicas that are down, full stores, expected result.
    */
   @ParameterizedTest
   @CsvSource({

@@ -37,7 +37,10 @@ class LoadSplitTrialTest {
     return RegionInfo.of(heartbeat.build(), before, nowNanos);
   }
 
-  /** A region with 1,000 requests per second is split. Returns whether the split counts as failed afterwards. */
+  /**
+   * A region with 1,000 requests per second is split. Returns whether the split counts as failed
+   * afterwards.
+   */
   private static boolean hasFailed(boolean byLoad, int left, int right, long nowNanos) {
     RegionInfo whole = receive(heartbeat(region(1, 1, "", ""), 1_000), null, 0);
     RegionDescriptor child = region(2, 2, "", "m");

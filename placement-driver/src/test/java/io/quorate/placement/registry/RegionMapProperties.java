@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Regions split, merge and change members, and their leaders' heartbeats reach PD late, twice and in any order. At
- * every moment, the map and the log must have at most one region for each key. After the last heartbeats, both cover
- * the whole keyspace.
+ * Regions split, merge and change members, and their leaders' heartbeats reach PD late, twice and
+ * in any order. At every moment, the map and the log must have at most one region for each key.
+ * After the last heartbeats, both cover the whole keyspace.
  */
 class RegionMapProperties {
   private static final int STEPS = 60;

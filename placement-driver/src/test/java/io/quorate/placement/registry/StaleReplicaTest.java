@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks which replicas count as left over: only those that are missing in a leader's own report, and only after some
- * time.
+ * Checks which replicas count as left over: only those that are missing in a leader's own report,
+ * and only after some time.
  */
 class StaleReplicaTest {
   private static final RegionId REGION = new RegionId(7);

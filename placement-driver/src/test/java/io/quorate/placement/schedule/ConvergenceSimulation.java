@@ -16,8 +16,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster that executes all planned operators must reach a balanced state in which nothing more is planned. The
- * number of moves must be close to the minimum.
+ * A cluster that executes all planned operators must reach a balanced state in which nothing more
+ * is planned. The number of moves must be close to the minimum.
  */
 class ConvergenceSimulation {
   private static final ScheduleConfig FAST = ScheduleConfig.defaults()

@@ -43,9 +43,9 @@ class ReplicaIdsTest {
   }
 
   /**
-   * If a region is created after the block was allocated, its replicas have greater ids than the rest of the block. Its
-   * next replica must not get a smaller id. A store that had one of the first replicas would take the new one for that
-   * one and reject it.
+   * If a region is created after the block was allocated, its replicas have greater ids than the
+   * rest of the block. Its next replica must not get a smaller id. A store that had one of the
+   * first replicas would take the new one for that one and reject it.
    */
   @Test
   void regionBornAfterTheBlockNeedsALaterOne() {

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A simulated cluster that executes operators immediately. The test defines its stores and regions. Not thread-safe.
+ * A simulated cluster that executes operators immediately. The test defines its stores and regions.
+ * Not thread-safe.
  */
 final class SimPlacementCluster {
   static final long GIB = 1L << 30;

@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the ring for one stage of a jraft group. It starts no thread: the handler runs on the shared {@link
- * MailboxThreads}.
+ * Creates the ring for one stage of a jraft group. It starts no thread: the handler runs on the
+ * shared {@link MailboxThreads}.
  */
 public final class Disruptor<T> implements StandIn {
   /** Package of jraft's log manager, the only stage whose handler blocks on disk I/O. */
@@ -95,7 +95,10 @@ public final class Disruptor<T> implements StandIn {
     }
   }
 
-  /** Returns whether the stage with these events submits only one kind of task to jraft's pools: waking replicators. */
+  /**
+   * Returns whether the stage with these events submits only one kind of task to jraft's pools:
+   * waking replicators.
+   */
   public static boolean wakesReplicators(Class<?> eventFactory) {
     return eventFactory.getName().startsWith(PROPOSING_STAGE);
   }

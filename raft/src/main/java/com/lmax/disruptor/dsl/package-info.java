@@ -1,4 +1,6 @@
-/** Replacement for the classes of LMAX Disruptor that create rings; see {@link com.lmax.disruptor}. */
+/**
+ * Replacement for the classes of LMAX Disruptor that create rings; see {@link com.lmax.disruptor}.
+ */
 @Internal
 @NullMarked
 package com.lmax.disruptor.dsl;

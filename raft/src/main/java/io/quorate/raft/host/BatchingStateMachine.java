@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A state machine in the host's database whose writes the host combines with those of other groups. Each entry takes
- * effect once: either through {@link #prepare} and the shared write, or through {@link #apply}.
+ * A state machine in the host's database whose writes the host combines with those of other groups.
+ * Each entry takes effect once: either through {@link #prepare} and the shared write, or through
+ * {@link #apply}.
  *
  * @param <R> type of the result for an entry
- *
  * @hidden
  */
 @Internal
@@ -21,14 +21,14 @@ public interface BatchingStateMachine<R> extends StateMachine<R> {
   /**
    * Evaluated entries.
    *
-   * @param finish called after the write and before any other method of the state machine; returns a result for each
-   *     entry, like {@link StateMachine#apply}
+   * @param finish called after the write and before any other method of the state machine; returns
+   *     a result for each entry, like {@link StateMachine#apply}
    */
   record Prepared<R>(SharedWrite write, Supplier<List<R>> finish) {}
 
   /**
-   * Evaluates the next committed entries without changing the state. If the result is empty, or its write is not made,
-   * the host passes the same entries to {@link #apply}.
+   * Evaluates the next committed entries without changing the state. If the result is empty, or its
+   * write is not made, the host passes the same entries to {@link #apply}.
    */
   Optional<Prepared<R>> prepare(List<LogEntry> entries);
 }

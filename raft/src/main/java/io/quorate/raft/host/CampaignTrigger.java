@@ -25,11 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts elections of one replica without an election timeout: on request, after its start, or after the leader's store has
- * failed ({@link CampaignOrder}). Thread-safe.
+ * Starts elections of one replica without an election timeout: on request, after its start, or
+ * after the leader's store has failed ({@link CampaignOrder}). Thread-safe.
  *
- * <p>A refused connection is only a hint. The replica then treats the leader's lease as expired and starts a pre-vote, which
- * fails while a majority still receives the leader's heartbeats.
+ * <p>A refused connection is only a hint. The replica then treats the leader's lease as expired and
+ * starts a pre-vote, which fails while a majority still receives the leader's heartbeats.
  */
 final class CampaignTrigger {
   private static final Logger LOG = LoggerFactory.getLogger(CampaignTrigger.class);
@@ -63,7 +63,10 @@ final class CampaignTrigger {
   private final Participation participation;
   private final AtomicReference<@Nullable Failover> failover = new AtomicReference<>();
 
-  /** When this replica last granted a pre-vote or a vote. It may do so before it notices the failure itself. */
+  /**
+   * When this replica last granted a pre-vote or a vote. It may do so before it notices the failure
+   * itself.
+   */
   private volatile OptionalLong supportMillis = OptionalLong.empty();
 
   CampaignTrigger(
@@ -221,7 +224,10 @@ final class CampaignTrigger {
     return response;
   }
 
-  /** Returns whether this replica is the first in the order, and its log is as good as the candidate's. */
+  /**
+   * Returns whether this replica is the first in the order, and its log is as good as the
+   * candidate's.
+   */
   private boolean precedes(Failover current, RequestVoteRequest candidate) {
     LogId theirs = new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm());
     return current.order.refusesPreVotes(current.place, GroupSleep.now() - current.sinceMillis)

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's view of the other replicas: their progress, and the control of jraft's replicators. Has no effect on a
- * replica that is not the leader. Thread-safe.
+ * The leader's view of the other replicas: their progress, and the control of jraft's replicators.
+ * Has no effect on a replica that is not the leader. Thread-safe.
  */
 final class Followers {
   private final Group group;
@@ -58,8 +58,8 @@ final class Followers {
   }
 
   /**
-   * Records that this replica changes the membership, and returns false if it already does. The log is not truncated meanwhile,
-   * since a learner that is being promoted needs it.
+   * Records that this replica changes the membership, and returns false if it already does. The log
+   * is not truncated meanwhile, since a learner that is being promoted needs it.
    */
   boolean beginChange() {
     return changing.compareAndSet(false, true);
@@ -141,8 +141,9 @@ final class Followers {
   }
 
   /**
-   * Starts the change after stopping the learner's replicator. Otherwise jraft would continue to use this replicator
-   * for the new voter, but ignore its acknowledgements (Replicator.onAppendEntriesReturned).
+   * Starts the change after stopping the learner's replicator. Otherwise jraft would continue to
+   * use this replicator for the new voter, but ignore its acknowledgements
+   * (Replicator.onAppendEntriesReturned).
    */
   void promote(PeerId learner, Runnable change) {
     group.node().locked(() -> {
@@ -152,8 +153,9 @@ final class Followers {
   }
 
   /**
-   * Releases the locks of replicators that the current thread holds. If the log cannot be read, jraft would keep one forever
-   * (Replicator.sendEmptyEntries), and the node could neither step down nor stop.
+   * Releases the locks of replicators that the current thread holds. If the log cannot be read,
+   * jraft would keep one forever (Replicator.sendEmptyEntries), and the node could neither step
+   * down nor stop.
    */
   void releaseLocks() {
     ReplicatorGroup all = replicators;
@@ -165,7 +167,10 @@ final class Followers {
     }
   }
 
-  /** After a promotion, however it ended: jraft stops the replicator of whoever is a learner no more (ConfigurationCtx.reset). */
+  /**
+   * After a promotion, however it ended: jraft stops the replicator of whoever is a learner no more
+   * (ConfigurationCtx.reset).
+   */
   void replicateTo(PeerId member) {
     group
         .node()

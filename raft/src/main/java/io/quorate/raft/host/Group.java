@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica of a group: a jraft node with its storage, state machine and services. Thread-safe, except for the events
- * of its own apply stage. Owned by the {@link RaftHost}.
+ * One replica of a group: a jraft node with its storage, state machine and services. Thread-safe,
+ * except for the events of its own apply stage. Owned by the {@link RaftHost}.
  */
 final class Group implements GroupMachine.Events {
   private static final Logger LOG = LoggerFactory.getLogger(Group.class);
@@ -190,7 +190,8 @@ final class Group implements GroupMachine.Events {
   }
 
   /**
-   * Called by the apply stage after a snapshot has replaced the state. jraft does not notify its listeners about this.
+   * Called by the apply stage after a snapshot has replaced the state. jraft does not notify its
+   * listeners about this.
    */
   @Override
   public void loaded(SnapshotMetadata snapshot) {
@@ -231,7 +232,7 @@ final class Group implements GroupMachine.Events {
 
   private void end(String reason) {
     ended = reason;
-    var unused = notLeading();
+    notLeading();
     // The leader must notice that this follower no longer responds.
     sleep.wake();
     readIndexService.end(reason);
@@ -284,7 +285,8 @@ final class Group implements GroupMachine.Events {
   }
 
   /**
-   * Calls the waiter with true when everything that is committed now is applied, or with false if the group ends first.
+   * Calls the waiter with true when everything that is committed now is applied, or with false if
+   * the group ends first.
    */
   void whenApplied(Consumer<Boolean> waiter) {
     applied.await(committedIndex(), waiter);
@@ -358,9 +360,9 @@ final class Group implements GroupMachine.Events {
   }
 
   /**
-   * Called by any thread that reads a corrupt record, possibly under jraft's locks. jraft ignores the exception and
-   * would remain the leader of a group that serves nothing. Its own error handling makes it step down, so that another
-   * replica can lead.
+   * Called by any thread that reads a corrupt record, possibly under jraft's locks. jraft ignores
+   * the exception and would remain the leader of a group that serves nothing. Its own error
+   * handling makes it step down, so that another replica can lead.
    */
   private void onCorrupt(String reason) {
     machine.onCorrupt(reason);

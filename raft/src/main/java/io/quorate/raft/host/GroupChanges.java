@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.LogException;
 import io.quorate.raft.LogException.Kind;
 import io.quorate.raft.Membership;
@@ -93,9 +94,9 @@ final class GroupChanges {
   }
 
   /**
-   * Promotes a learner in a single change, so that no replica ever sees a membership without it. jraft's own methods
-   * need two changes, because a joint configuration may not contain the replica on both sides. Here the old side omits
-   * the learner, which has no vote there.
+   * Promotes a learner in a single change, so that no replica ever sees a membership without it.
+   * jraft's own methods need two changes, because a joint configuration may not contain the replica
+   * on both sides. Here the old side omits the learner, which has no vote there.
    */
   private void promote(ReplicaId replica, PeerId peer, CompletableFuture<Status> ended) {
     Membership now = group.membership();
@@ -106,7 +107,7 @@ final class GroupChanges {
     if (!now.learners().contains(replica)) {
       throw new IllegalArgumentException(replica + " is not a learner of " + now);
     }
-    var unused = ended.whenComplete((status, failure) -> group.followers().replicateTo(peer));
+    Futures.onComplete(ended, (status, failure) -> group.followers().replicateTo(peer));
     group.followers().promote(peer, () -> {
       Configuration before = node.getCurrentConf();
       before.removeLearner(peer);
@@ -118,10 +119,10 @@ final class GroupChanges {
   }
 
   /**
-   * Appends empty entries until the change is complete. jraft checks whether a new peer has caught up only when that
-   * peer acknowledges an append. It starts these checks only after it has sent the first append. If the acknowledgement
-   * arrives earlier and nothing else is written, jraft would wait forever (ConfigurationCtx.addNewPeers,
-   * Replicator.notifyOnCaughtUp).
+   * Appends empty entries until the change is complete. jraft checks whether a new peer has caught
+   * up only when that peer acknowledges an append. It starts these checks only after it has sent
+   * the first append. If the acknowledgement arrives earlier and nothing else is written, jraft
+   * would wait forever (ConfigurationCtx.addNewPeers, Replicator.notifyOnCaughtUp).
    */
   private void nudge(CompletableFuture<Status> ended) {
     timers.later(NUDGE_MILLIS, () -> {

@@ -35,15 +35,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes jraft's committed entries to a state machine in batches, and the results to the proposers. The group's apply
- * stage calls it, one call at a time.
+ * Passes jraft's committed entries to a state machine in batches, and the results to the proposers.
+ * The group's apply stage calls it, one call at a time.
  */
 final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   /** Receives events of the apply stage. */
   interface Events {
     void leading(long term);
 
-    /** The entries from this index on are applied next. Membership changes before it must be reported first. */
+    /**
+     * The entries from this index on are applied next. Membership changes before it must be
+     * reported first.
+     */
     void applying(long index);
 
     /** Returns the term in which this replica was the leader; 0 if it was not. */
@@ -108,8 +111,8 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   }
 
   /**
-   * Evaluates the entries that jraft delivers next, from {@code first} to {@code last} inclusive. Returns null unless
-   * {@link #onApply} would pass all of them to the state machine as one batch.
+   * Evaluates the entries that jraft delivers next, from {@code first} to {@code last} inclusive.
+   * Returns null unless {@link #onApply} would pass all of them to the state machine as one batch.
    */
   @Nullable
   PreparedApply<R> prepare(LogManager entries, long first, long last) {
@@ -221,7 +224,10 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     return (Proposal<R>) done;
   }
 
-  /** Copies the data if its array is larger than the entry. The buffer is shared with the log and the replicators. */
+  /**
+   * Copies the data if its array is larger than the entry. The buffer is shared with the log and
+   * the replicators.
+   */
   private static byte[] copy(ByteBuffer data) {
     if (data.hasArray()
         && data.arrayOffset() == 0
@@ -265,7 +271,10 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     events.onLeaderUnknown();
   }
 
-  /** Ignored: {@link #membership} reports changes, since it also sees entries that jraft does not report. */
+  /**
+   * Ignored: {@link #membership} reports changes, since it also sees entries that jraft does not
+   * report.
+   */
   @Override
   public void onConfigurationCommitted(Configuration configuration) {}
 

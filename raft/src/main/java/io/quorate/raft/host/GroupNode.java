@@ -59,8 +59,8 @@ final class GroupNode extends NodeImpl {
   }
 
   /**
-   * Starts the election timer that a voter needs. If a replica was a learner when it started, jraft would start its
-   * timer only at the next change of term (NodeImpl.stepDown).
+   * Starts the election timer that a voter needs. If a replica was a learner when it started, jraft
+   * would start its timer only at the next change of term (NodeImpl.stepDown).
    */
   void watchLeader() {
     locked(() -> {
@@ -71,8 +71,8 @@ final class GroupNode extends NodeImpl {
   }
 
   /**
-   * Stops sending messages. jraft cannot always stop a replicator after an exception, and this method needs none of its
-   * locks.
+   * Stops sending messages. jraft cannot always stop a replicator after an exception, and this
+   * method needs none of its locks.
    */
   void silence() {
     if (getOptions() instanceof Options own) {
@@ -202,8 +202,8 @@ final class GroupNode extends NodeImpl {
   }
 
   /**
-   * Replaces the threads that jraft would start for responses. This module's transport delivers responses on its own
-   * threads.
+   * Replaces the threads that jraft would start for responses. This module's transport delivers
+   * responses on its own threads.
    */
   private static final class NoExecutors
       implements FixedThreadsExecutorGroup, SingleThreadExecutor {

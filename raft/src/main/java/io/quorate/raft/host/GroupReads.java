@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Connects the ReadIndex rounds of a replica to its Raft state and to the other stores. Thread-safe. */
+/**
+ * Connects the ReadIndex rounds of a replica to its Raft state and to the other stores.
+ * Thread-safe.
+ */
 final class GroupReads implements ReadIndexService.Group {
   private final Group group;
   private final HostParts host;
@@ -66,7 +69,9 @@ final class GroupReads implements ReadIndexService.Group {
     return host.transport().roundTripNanos(voter.store());
   }
 
-  /** Returns the word of this replica, if it is a follower that can complete its leader's majority. */
+  /**
+   * Returns the word of this replica, if it is a follower that can complete its leader's majority.
+   */
   Optional<Witness> witness() {
     List<ReplicaId> voters = group.membership().voters();
     boolean counts = group.ready()

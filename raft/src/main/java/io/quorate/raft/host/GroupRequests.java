@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the requests of other replicas for one group. AppendEntries requests are handled in the order of their
- * stream, on shared threads. Votes and snapshot installations may block and have their own threads.
+ * Handles the requests of other replicas for one group. AppendEntries requests are handled in the
+ * order of their stream, on shared threads. Votes and snapshot installations may block and have
+ * their own threads.
  */
 final class GroupRequests {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRequests.class);
@@ -214,7 +215,10 @@ final class GroupRequests {
     return asleep ? reply.toBuilder().setAsleep(true).build() : reply;
   }
 
-  /** Returns whether a message of this term may wait for the disk: the node saves terms and votes under its lock. */
+  /**
+   * Returns whether a message of this term may wait for the disk: the node saves terms and votes
+   * under its lock.
+   */
   boolean mayWaitForDisk(long term) {
     return !meta.isSettledIn(term);
   }
@@ -223,7 +227,10 @@ final class GroupRequests {
     host.elections().execute(task);
   }
 
-  /** Returns whether a leader has reached this replica, and what it had committed then is applied here. */
+  /**
+   * Returns whether a leader has reached this replica, and what it had committed then is applied
+   * here.
+   */
   boolean hasCaughtUp() {
     return group.appliedIndex() >= firstCommitted;
   }
@@ -275,8 +282,9 @@ final class GroupRequests {
   }
 
   /**
-   * Whether the leader repeated its request to install a snapshot while that snapshot is being loaded. jraft then misses the copier,
-   * which it has already released. The leader asks again until the snapshot is loaded.
+   * Whether the leader repeated its request to install a snapshot while that snapshot is being
+   * loaded. jraft then misses the copier, which it has already released. The leader asks again
+   * until the snapshot is loaded.
    */
   static boolean isRepeatedInstallation(Throwable failure) {
     return failure instanceof NullPointerException && "curCopier".equals(failure.getMessage());

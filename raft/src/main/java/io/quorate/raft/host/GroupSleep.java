@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
-/** Connects the {@link Sleep} of one replica with its node, its timers and the transport. Thread-safe. */
+/**
+ * Connects the {@link Sleep} of one replica with its node, its timers and the transport.
+ * Thread-safe.
+ */
 final class GroupSleep implements Sleep.Replica, GroupRpc.Activity {
   private final Group group;
   private final GroupNode node;

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the log stage and the apply stage of one group to the {@link HostLoops}. Thread-safe. */
+/**
+ * Connects the log stage and the apply stage of one group to the {@link HostLoops}. Thread-safe.
+ */
 final class GroupStages extends StageFactory {
   private final HostLoops loops;
   private final SharedLogStorage storage;

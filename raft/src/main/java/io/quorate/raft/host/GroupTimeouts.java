@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Lengthens the timeouts of one replica while its group is overloaded, or its voters are far apart. Reads do not
- * depend on a leader's lease, so these times cannot affect safety. Thread-safe.
+ * Lengthens the timeouts of one replica while its group is overloaded, or its voters are far apart.
+ * Reads do not depend on a leader's lease, so these times cannot affect safety. Thread-safe.
  */
 final class GroupTimeouts implements GroupTimers.Policy {
   /** Election timeouts for which a leader waits for followers whose stores are up. */

@@ -81,8 +81,8 @@ final class HostInbound implements Inbound {
   }
 
   /**
-   * Reports a replica that a leader expects on this store. Only leaders send appends. A replica with a higher number
-   * replaces the existing one.
+   * Reports a replica that a leader expects on this store. Only leaders send appends. A replica
+   * with a higher number replaces the existing one.
    */
   private void reportMissing(long groupId, @Nullable Group here, long requested) {
     if (requested > 0 && (here == null || here.self().replica() < requested)) {

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The host's threads for blocking work: elections and the {@link HostLoops} wait for the disk, and snapshots for the
- * network.
+ * The host's threads for blocking work: elections and the {@link HostLoops} wait for the disk, and
+ * snapshots for the network.
  */
 final class HostThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostThreads.class);

@@ -181,7 +181,8 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   }
 
   /**
-   * Converts exceptions of jraft into failures: the group has stopped, or its current state does not allow the request.
+   * Converts exceptions of jraft into failures: the group has stopped, or its current state does
+   * not allow the request.
    */
   private void guarded(CompletableFuture<?> response, Runnable work) {
     try {

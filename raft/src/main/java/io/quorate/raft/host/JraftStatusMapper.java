@@ -6,9 +6,9 @@ import io.quorate.raft.LogException;
 import io.quorate.raft.LogException.Kind;
 
 /**
- * Maps a status of jraft to what is known about the outcome. jraft uses the same code if a node is not the leader
- * before it accepts an entry, and if it steps down afterwards. So the message text decides. Every other failure is
- * indeterminate unless it is certain that nothing was done.
+ * Maps a status of jraft to what is known about the outcome. jraft uses the same code if a node is
+ * not the leader before it accepts an entry, and if it steps down afterwards. So the message text
+ * decides. Every other failure is indeterminate unless it is certain that nothing was done.
  */
 final class JraftStatusMapper {
   private static final String NOT_LEADER = "Is not leader.";

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Truncates one replica's log when {@link Truncation} decides so. It decides on the host's callback threads. Any thread
- * may report bounds, and jraft's threads report the end of a truncation.
+ * Truncates one replica's log when {@link Truncation} decides so. It decides on the host's callback
+ * threads. Any thread may report bounds, and jraft's threads report the end of a truncation.
  */
 final class LogTruncator {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncator.class);

@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the applied membership of a replica, and reports its changes to the state machine. Only the apply stage may call it, except for
- * {@link #current}.
+ * Tracks the applied membership of a replica, and reports its changes to the state machine. Only
+ * the apply stage may call it, except for {@link #current}.
  */
 final class MembershipTracker {
   private final ReplicaId self;
@@ -40,7 +40,10 @@ final class MembershipTracker {
     return membership;
   }
 
-  /** Continues from a snapshot that has replaced the state. Returns whether it has changed the membership. */
+  /**
+   * Continues from a snapshot that has replaced the state. Returns whether it has changed the
+   * membership.
+   */
   boolean onSnapshot(SnapshotMetadata snapshot) {
     reported = Math.max(reported, snapshot.index());
     boolean changed = snapshot.previous().isEmpty() && !snapshot.membership().equals(membership);
@@ -52,8 +55,8 @@ final class MembershipTracker {
 
   /**
    * Reports membership changes. They come in log order with the entries. jraft reports joint
-   * configurations only. Every stable configuration is reported, even if several of them are between two entries, so
-   * that all replicas see the same sequence.
+   * configurations only. Every stable configuration is reported, even if several of them are
+   * between two entries, so that all replicas see the same sequence.
    */
   void report(@Nullable LogManager entries, long upTo) {
     if (entries == null || upTo <= reported) {

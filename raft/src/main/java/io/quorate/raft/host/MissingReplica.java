@@ -14,8 +14,8 @@ import io.quorate.raft.ReplicaId;
 @FunctionalInterface
 public interface MissingReplica {
   /**
-   * Called on the streams' threads, repeatedly while leaders send messages. Must not block and must be fast. The leader
-   * has already received an error.
+   * Called on the streams' threads, repeatedly while leaders send messages. Must not block and must
+   * be fast. The leader has already received an error.
    *
    * @param replica the missing replica; this store may have another replica of the group
    */

@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
 
-/** Evaluated entries of one group that share a database write with those of other groups. Not thread-safe. */
+/**
+ * Evaluated entries of one group that share a database write with those of other groups. Not
+ * thread-safe.
+ */
 final class PreparedApply<R> implements StageLoop.Write {
   private final BatchingStateMachine.Prepared<R> prepared;
   private final long lastIndex;

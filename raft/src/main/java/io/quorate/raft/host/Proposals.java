@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The proposals of one replica that have no answer yet: limited in number and, together with other groups' entries, in bytes. Each is
- * answered once, also when the replica stops with jraft still owing it. Owned by its {@link Group}; any thread.
+ * The proposals of one replica that have no answer yet: limited in number and, together with other
+ * groups' entries, in bytes. Each is answered once, also when the replica stops with jraft still
+ * owing it. Owned by its {@link Group}; any thread.
  */
 final class Proposals {
   private final int limit;
@@ -69,8 +70,8 @@ final class Proposals {
   }
 
   /**
-   * Fails all pending proposals after the node has stopped. If a task reached one of its stages during the shutdown,
-   * jraft never completes it.
+   * Fails all pending proposals after the node has stopped. If a task reached one of its stages
+   * during the shutdown, jraft never completes it.
    */
   void end(String reason) {
     ended = true;

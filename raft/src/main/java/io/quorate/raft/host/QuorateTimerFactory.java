@@ -8,8 +8,9 @@ import io.quorate.api.Internal;
 import io.quorate.raft.host.timer.GroupTimers;
 
 /**
- * Makes each node use its host's timers. jraft would create four timer wheels with ticks of one millisecond for each
- * node. jraft finds this class with its service loader, once per process. Stateless.
+ * Makes each node use its host's timers. jraft would create four timer wheels with ticks of one
+ * millisecond for each node. jraft finds this class with its service loader, once per process.
+ * Stateless.
  *
  * @hidden
  */

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a group that permanently lost the majority of its replicas. Only an administrator may decide this, since
- * entries that only the lost replicas had are lost.
+ * Recovers a group that permanently lost the majority of its replicas. Only an administrator may
+ * decide this, since entries that only the lost replicas had are lost.
  *
- * <p>One entry carries the new members and data for the state machine ({@link RecoveryEntry}). The most up-to-date replica appends it,
- * and the new members elect that replica, which commits the entry. After a crash the election continues with the same entry.
+ * <p>One entry carries the new members and data for the state machine ({@link RecoveryEntry}). The
+ * most up-to-date replica appends it, and the new members elect that replica, which commits the
+ * entry. After a crash the election continues with the same entry.
  *
  * <p>Thread-safe. The methods that inspect the log may read it from disk.
  *
@@ -50,8 +51,8 @@ public final class QuorumRecovery {
   }
 
   /**
-   * Returns the end of this replica's log. Empty if no replica of the group is running on this host, or if it never
-   * received data.
+   * Returns the end of this replica's log. Empty if no replica of the group is running on this
+   * host, or if it never received data.
    */
   public Optional<LogEnd> logEnd(GroupId id) {
     Group group = groups.get(id.value());
@@ -64,8 +65,9 @@ public final class QuorumRecovery {
   }
 
   /**
-   * Searches the last 1,000 entries that are not applied yet, from the end of the log. A replica without a leader does
-   * not know which entries are committed, so after a crash it may have applied much less than it had before.
+   * Searches the last 1,000 entries that are not applied yet, from the end of the log. A replica
+   * without a leader does not know which entries are committed, so after a crash it may have
+   * applied much less than it had before.
    *
    * @param match returns a result for the data of an entry, or empty to continue the search
    */
@@ -95,12 +97,15 @@ public final class QuorumRecovery {
   }
 
   /**
-   * Makes the given voters the only members of the group, and this host's replica their leader. Call it on one replica
-   * only: the one with the most up-to-date log. It has no effect while that replica follows a leader, so repeat it until the group is recovered.
+   * Makes the given voters the only members of the group, and this host's replica their leader.
+   * Call it on one replica only: the one with the most up-to-date log. It has no effect while that
+   * replica follows a leader, so repeat it until the group is recovered.
    *
    * @param voters that survived, this host's replica among them
-   * @param first is applied together with the new members ({@link io.quorate.raft.StateMachine#onRecovered}), then again as a
-   *     separate entry: replicas of earlier versions ignore it in the first one. Applying it twice must have no further effect
+   * @param first is applied together with the new members
+   *     ({@link io.quorate.raft.StateMachine#onRecovered}), then again as a separate entry:
+   *     replicas of earlier versions ignore it in the first one. Applying it twice must have no
+   *     further effect
    */
   public void recover(GroupId id, List<ReplicaId> voters, byte[] first) {
     waiting.execute(() -> {

@@ -11,19 +11,21 @@ import java.util.function.Consumer;
 /**
  * Configuration of a host.
  *
- * @param clusterId the same on all hosts whose groups may meet, and for the life of their data: it is part of the stored
- *     names of replicas
+ * @param clusterId the same on all hosts whose groups may meet, and for the life of their data: it
+ *     is part of the stored names of replicas
  * @param storeId this host's, greater than 0
  * @param incarnation drawn when the data directory was made; 0 where the owner has none
  * @param electionTimeout silence of a leader after which a follower may campaign; 100 ms to 60 s
  * @param maxElectionDelay random addition to it
- * @param heartbeat how often a leader is heard of when there is nothing else to say; at most a third of the election timeout
+ * @param heartbeat how often a leader is heard of when there is nothing else to say; at most a
+ *     third of the election timeout
  * @param maxEntryBytes of one proposal; 1 KiB to 64 MiB
- * @param maxLogBytesInMemory entries of all groups that are not applied yet; beyond it proposals are refused as busy, and a follower takes
- *     entries only for groups that need them to go on
+ * @param maxLogBytesInMemory entries of all groups that are not applied yet; beyond it proposals
+ *     are refused as busy, and a follower takes entries only for groups that need them to go on
  * @param snapshotLogBytes log written since the last cut after which a group's log is cut again
- * @param maxLogBytes log kept for slow replicas; beyond it the log is cut all the same and they come back by a snapshot, or,
- *     where the machine has none to give, the host says so, once per doubling
+ * @param maxLogBytes log kept for slow replicas; beyond it the log is cut all the same and they
+ *     come back by a snapshot, or, where the machine has none to give, the host says so, once per
+ *     doubling
  * @param maxPendingProposals per group, without answer yet; beyond it proposals are refused as busy
  * @param maxPendingReads likewise for read barriers
  * @param maxApplyEntries handed to a state machine at once
@@ -32,8 +34,8 @@ import java.util.function.Consumer;
  * @param barrierTimeout after which a read barrier that no majority confirmed fails
  * @param electionThreads for votes and campaigns, which wait for the disk
  * @param installThreads for snapshots being installed, which wait for the network
- * @param logThreads for appends that wait for the disk; process-wide, the first host decides; of no effect where the JDK has
- *     virtual threads
+ * @param logThreads for appends that wait for the disk; process-wide, the first host decides; of no
+ *     effect where the JDK has virtual threads
  * @param transport bounds of the transport
  * @param snapshots bounds of range snapshots
  * @param loops limits of the append loop and of the apply loop
@@ -177,8 +179,8 @@ public record RaftConfig(
   }
 
   /**
-   * Returns the maximum message size that the server on the peer port must accept ({@code
-   * maxInboundMessageSize}).
+   * Returns the maximum message size that the server on the peer port must accept
+   * ({@code maxInboundMessageSize}).
    */
   public int maxMessageBytes() {
     return transport.frameBytes() + maxEntryBytes + MESSAGE_OVERHEAD;
@@ -199,7 +201,10 @@ public record RaftConfig(
     });
   }
 
-  /** Divides memory as {@link MemoryBudget#raftBytes} says. The last quarter is the database's, see {@link RaftDatabaseConfig#within}. */
+  /**
+   * Divides memory as {@link MemoryBudget#raftBytes} says. The last quarter is the database's, see
+   * {@link RaftDatabaseConfig#within}.
+   */
   public RaftConfig withMemory(long bytes) {
     return with(builder -> {
       builder.maxLogBytesInMemory = Math.max(maxEntryBytes, bytes * 3 / 8);

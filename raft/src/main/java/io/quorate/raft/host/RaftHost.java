@@ -49,8 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the groups of one store on shared threads, one database and one transport. The store's process owns the database
- * and the gRPC server. Several hosts may run in one process. Thread-safe.
+ * Runs the groups of one store on shared threads, one database and one transport. The store's
+ * process owns the database and the gRPC server. Several hosts may run in one process. Thread-safe.
  */
 @Api
 public final class RaftHost implements AutoCloseable {
@@ -179,16 +179,16 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Returns the service for the gRPC server on the peer port. The server must accept messages of {@link
-   * RaftConfig#maxMessageBytes}.
+   * Returns the service for the gRPC server on the peer port. The server must accept messages of
+   * {@link RaftConfig#maxMessageBytes}.
    */
   public BindableService transportService() {
     return transport.service();
   }
 
   /**
-   * Sets the listener for replicas that leaders expect on this store but that do not exist here. It replaces the
-   * previous listener.
+   * Sets the listener for replicas that leaders expect on this store but that do not exist here. It
+   * replaces the previous listener.
    */
   public void onMissing(MissingReplica listener) {
     inbound.onMissing(listener);
@@ -199,17 +199,13 @@ public final class RaftHost implements AutoCloseable {
     inbound.setStoreMessageListener(listener);
   }
 
-  /**
-   * @deprecated use {@link #setStoreMessageListener}
-   */
+  /** @deprecated use {@link #setStoreMessageListener} */
   @Deprecated
   public void onWord(WordListener listener) {
     setStoreMessageListener(listener::heard);
   }
 
-  /**
-   * @deprecated use {@link #sendStoreMessage}
-   */
+  /** @deprecated use {@link #sendStoreMessage} */
   @Deprecated
   public void say(long store, byte[] message) {
     sendStoreMessage(store, message);
@@ -263,8 +259,8 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Adds the deletion of a stopped group's data to the caller's batch, except its term and vote. The replica is then
-   * empty: it neither votes nor starts elections before it receives a snapshot.
+   * Adds the deletion of a stopped group's data to the caller's batch, except its term and vote.
+   * The replica is then empty: it neither votes nor starts elections before it receives a snapshot.
    */
   public void empty(WriteBatch batch, GroupId group) {
     if (groups.containsKey(group.value())) {
@@ -274,10 +270,11 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Starts this store's replica of a group. The state machine may be called before this method returns.
+   * Starts this store's replica of a group. The state machine may be called before this method
+   * returns.
    *
-   * @param group must have been seeded or run before. A group with transferable snapshots may also be empty: the leader
-   *     fills it after adding it
+   * @param group must have been seeded or run before. A group with transferable snapshots may also
+   *     be empty: the leader fills it after adding it
    * @param self must be on this host's store
    * @throws IllegalStateException with the reason if the replica does not start
    */
@@ -313,8 +310,8 @@ public final class RaftHost implements AutoCloseable {
   /**
    * Stops a group's replica and waits for it. Its data is kept.
    *
-   * @throws IllegalStateException if it does not stop in time. It may still write, so none of its data may be deleted.
-   *     It no longer serves requests, and the stop can be repeated
+   * @throws IllegalStateException if it does not stop in time. It may still write, so none of its
+   *     data may be deleted. It no longer serves requests, and the stop can be repeated
    */
   public void stop(GroupId group) {
     Group stopped = groups.get(group.value());
@@ -367,7 +364,8 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Reads the term of a follower for a request that is about to go to its leader. Empty if that would not save a round.
+   * Reads the term of a follower for a request that is about to go to its leader. Empty if that
+   * would not save a round.
    *
    * @hidden
    */
@@ -395,23 +393,24 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Describes in one line that the disk is stalled; empty if it is not. During a stall the replicas of this host neither
-   * lead, vote nor acknowledge entries, so that the others elect new leaders.
+   * Describes in one line that the disk is stalled; empty if it is not. During a stall the replicas
+   * of this host neither lead, vote nor acknowledge entries, so that the others elect new leaders.
    */
   public String diskStall() {
     return watchdog.describe();
   }
 
   /**
-   * Describes in one line what the host still waits for after its start. Empty once all replicas have caught up with a leader and
-   * the other stores reach this one, and from then on.
+   * Describes in one line what the host still waits for after its start. Empty once all replicas
+   * have caught up with a leader and the other stores reach this one, and from then on.
    */
   public String pendingStartup() {
     return startup.pending();
   }
 
   /**
-   * Keeps all replicas from voting and from starting elections, for a store that may have lost votes and entries.
+   * Keeps all replicas from voting and from starting elections, for a store that may have lost
+   * votes and entries.
    *
    * @param minTerm at least 1; messages from leaders of lower terms are refused
    */
@@ -422,13 +421,16 @@ public final class RaftHost implements AutoCloseable {
     participation.abstain(minTerm);
   }
 
-  /** Returns when the entries that a running group has received so far are durable. Blocks on disk I/O. */
+  /**
+   * Returns when the entries that a running group has received so far are durable. Blocks on disk
+   * I/O.
+   */
   public void awaitLogSync(GroupId group) {
     Group running = groups.get(group.value());
     if (running == null) {
       throw new IllegalStateException("group=" + group + " is not running");
     }
-    var unused = JraftFields.log(running.node()).getLastLogId(/* isFlush= */ true);
+    JraftFields.log(running.node()).getLastLogId(/* isFlush= */ true);
   }
 
   /** Ends the effect of {@link #abstain}. */
@@ -436,12 +438,18 @@ public final class RaftHost implements AutoCloseable {
     participation.endAbstention();
   }
 
-  /** Closes the connections to other stores at once, so that they elect other leaders. The host can only be closed then. */
+  /**
+   * Closes the connections to other stores at once, so that they elect other leaders. The host can
+   * only be closed then.
+   */
   public void disconnect() {
     transport.close();
   }
 
-  /** Stops all groups, handing over their leaderships where others can take them, and ends all threads of this host. */
+  /**
+   * Stops all groups, handing over their leaderships where others can take them, and ends all
+   * threads of this host.
+   */
   @Override
   public void close() {
     if (closed) {

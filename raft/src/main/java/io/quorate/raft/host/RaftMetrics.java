@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 /** Metrics of a host, summed over all groups. Thread-safe; never blocks. */
 final class RaftMetrics {
   /**
-   * Upper bounds of the latency buckets. An fsync of a good disk takes about half a millisecond. Five seconds indicate
-   * a failed election.
+   * Upper bounds of the latency buckets. An fsync of a good disk takes about half a millisecond.
+   * Five seconds indicate a failed election.
    */
   private static final Duration[] BUCKETS = {
     Duration.ofNanos(500_000),

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.rocksdb.WriteBatch;
 
 /**
- * Snapshots of state machines that persist their state in the host's database. A local snapshot only records that the
- * log may be truncated. Files are created on demand for a replica that needs them. The application implements this
- * interface.
+ * Snapshots of state machines that persist their state in the host's database. A local snapshot
+ * only records that the log may be truncated. Files are created on demand for a replica that needs
+ * them. The application implements this interface.
  */
 @Api
 public interface RangeSnapshots {
@@ -17,16 +17,17 @@ public interface RangeSnapshots {
   Pinned pin();
 
   /**
-   * Returns whether every current member could start with a state that was pinned earlier and apply all later entries.
-   * Must be thread-safe.
+   * Returns whether every current member could start with a state that was pinned earlier and apply
+   * all later entries. Must be thread-safe.
    *
    * @param description value of {@link Pinned#description} for that state
    */
   boolean suffices(byte[] description);
 
   /**
-   * Returns why a snapshot cannot be installed now. If the result is empty, its range is reserved until {@link
-   * #install} or {@link #abandon}. Called before the files are downloaded, on the downloading thread.
+   * Returns why a snapshot cannot be installed now. If the result is empty, its range is reserved
+   * until {@link #install} or {@link #abandon}. Called before the files are downloaded, on the
+   * downloading thread.
    *
    * @param description value of {@link Pinned#description} at the sender
    */
@@ -36,8 +37,9 @@ public interface RangeSnapshots {
   void abandon();
 
   /**
-   * Replaces the whole state of this replica with the files. The new state must be durable when the method returns. If
-   * the process stops before that, the next start must find an empty replica. Called on the apply thread.
+   * Replaces the whole state of this replica with the files. The new state must be durable when the
+   * method returns. If the process stops before that, the next start must find an empty replica.
+   * Called on the apply thread.
    *
    * @param files the files in this directory may be moved
    * @param index last applied entry in the state, to be made durable with it

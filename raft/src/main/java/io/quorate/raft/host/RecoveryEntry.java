@@ -19,17 +19,20 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The log entry that recovers a group without a majority: a configuration entry with the surviving members that also carries data.
- * jraft stores and replicates the data of any entry, but writes no configuration entry with data itself. Stateless.
+ * The log entry that recovers a group without a majority: a configuration entry with the surviving
+ * members that also carries data. jraft stores and replicates the data of any entry, but writes no
+ * configuration entry with data itself. Stateless.
  */
 final class RecoveryEntry {
   private RecoveryEntry() {}
 
   /**
-   * Appends the entry to the log of this replica, as if a leader of the next term had sent it. From then on the new members elect the
-   * leader, and the entry is committed once this replica is the leader.
+   * Appends the entry to the log of this replica, as if a leader of the next term had sent it. From
+   * then on the new members elect the leader, and the entry is committed once this replica is the
+   * leader.
    *
-   * <p>No other entry has this term: a leader of the old members needs the votes of their majority, which is lost.
+   * <p>No other entry has this term: a leader of the old members needs the votes of their majority,
+   * which is lost.
    *
    * @return why jraft refused the entry; empty if it is in the log
    */

@@ -15,9 +15,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Sends the store heartbeats of a host, and checks which of its replicas must sleep or wake. Thread-safe. */
+/**
+ * Sends the store heartbeats of a host, and checks which of its replicas must sleep or wake.
+ * Thread-safe.
+ */
 final class SleepScanner {
-  /** Sleeping replicas are checked in every scan of this many, and as soon as the epoch of a store has changed. */
+  /**
+   * Sleeping replicas are checked in every scan of this many, and as soon as the epoch of a store
+   * has changed.
+   */
   private static final int FULL_SCAN_EVERY = 5;
 
   private final long self;
@@ -26,7 +32,10 @@ final class SleepScanner {
   private final StoreLiveness liveness;
   private final ReentrantLock scanning = new ReentrantLock();
 
-  /** Replicas that woke after their start, and when. They leave when they have a leader, or after a failed election. */
+  /**
+   * Replicas that woke after their start, and when. They leave when they have a leader, or after a
+   * failed election.
+   */
   @GuardedBy("scanning")
   private final Map<Group, Long> firstElections = new HashMap<>();
 
@@ -48,7 +57,10 @@ final class SleepScanner {
     this.groups = groups;
   }
 
-  /** Called once per heartbeat interval on the timer's thread. Does not wait for the scan, which takes locks of jraft. */
+  /**
+   * Called once per heartbeat interval on the timer's thread. Does not wait for the scan, which
+   * takes locks of jraft.
+   */
   void tick(RaftTransport transport) {
     partners.forEach(transport::sendStoreHeartbeat);
     scanSoon();

@@ -6,12 +6,16 @@ import java.time.Duration;
 /**
  * Limits for sending and receiving snapshots.
  *
- * @param maxSending maximum number of concurrent sends; further requests are rejected and repeated later
- * @param maxReceiving maximum number of concurrent downloads; further ones are rejected and repeated later
+ * @param maxSending maximum number of concurrent sends; further requests are rejected and repeated
+ *     later
+ * @param maxReceiving maximum number of concurrent downloads; further ones are rejected and
+ *     repeated later
  * @param bytesPerSecond maximum total send rate
  * @param pieceBytes size of one message; 4 KiB to 2 MiB
- * @param keep how long an unused snapshot is kept for a retry, since a newer one would cancel the running download
- * @param installTimeout time after which the leader asks again whether a replica has installed the snapshot
+ * @param keep how long an unused snapshot is kept for a retry, since a newer one would cancel the
+ *     running download
+ * @param installTimeout time after which the leader asks again whether a replica has installed the
+ *     snapshot
  */
 @Api
 public record SnapshotConfig(

@@ -10,17 +10,17 @@ import java.util.Optional;
 @Api
 public sealed interface Snapshots {
   /**
-   * For state machines with a small state. The whole state is saved with each truncation and sent to replicas that need
-   * it.
+   * For state machines with a small state. The whole state is saved with each truncation and sent
+   * to replicas that need it.
    */
   static Snapshots smallState(SnapshotHooks hooks) {
     return new SmallState(hooks);
   }
 
   /**
-   * For state machines that write their state to the host's database before {@code apply} returns. A truncation records
-   * only metadata. The state cannot be transferred, so the log is truncated only up to the index that every replica
-   * has.
+   * For state machines that write their state to the host's database before {@code apply} returns.
+   * A truncation records only metadata. The state cannot be transferred, so the log is truncated
+   * only up to the index that every replica has.
    */
   static Snapshots selfPersisted() {
     return new SelfPersisted(Optional.empty());

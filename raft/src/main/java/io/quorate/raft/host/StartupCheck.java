@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells whether a host that has started can replace another one in the majorities of its groups. Thread-safe.
+ * Tells whether a host that has started can replace another one in the majorities of its groups.
+ * Thread-safe.
  *
- * <p>The result stays positive: a later fault of one group must not take all its stores out of service.
+ * <p>The result stays positive: a later fault of one group must not take all its stores out of
+ * service.
  */
 final class StartupCheck {
   private final Map<Long, Group> groups;

@@ -16,22 +16,24 @@ final class Truncation {
    * Limits for the length of a log.
    *
    * @param truncateBytes size since the last truncation at which the log is truncated
-   * @param maxBytes size since the last truncation at which the log is truncated even if slow replicas need the
-   *     entries; {@code Long.MAX_VALUE} if those could not recover
+   * @param maxBytes size since the last truncation at which the log is truncated even if slow
+   *     replicas need the entries; {@code Long.MAX_VALUE} if those could not recover
    */
   record Limits(long truncateBytes, long maxBytes) {}
 
   /**
-   * Decides for one replica. jraft keeps the entries of one interval: a truncation at the applied index deletes the
-   * entries up to the previous truncation. So every replica that is waited for must have passed that index.
+   * Decides for one replica. jraft keeps the entries of one interval: a truncation at the applied
+   * index deletes the entries up to the previous truncation. So every replica that is waited for
+   * must have passed that index.
    *
    * @param grown bytes written since the last truncation
    * @param lastTruncation index of the last truncation
    * @param applied index of the new truncation
-   * @param bound index up to which every replica has the log, as last reported by the leader; {@code Long.MAX_VALUE}
-   *     for small state machines, whose slow replicas receive the whole state
-   * @param held index of a snapshot that is being sent to another replica, which continues from there; {@code
-   *     Long.MAX_VALUE} if there is none
+   * @param bound index up to which every replica has the log, as last reported by the leader;
+   *     {@code Long.MAX_VALUE} for small state machines, whose slow replicas receive the whole
+   *     state
+   * @param held index of a snapshot that is being sent to another replica, which continues from
+   *     there; {@code Long.MAX_VALUE} if there is none
    */
   static Step decide(
       long grown, Limits limits, long lastTruncation, long applied, long bound, long held) {

@@ -5,7 +5,8 @@ import io.quorate.memory.MemoryPool;
 import java.util.ArrayDeque;
 
 /**
- * Counts the entries that one follower has received and not applied yet, against a limit for all groups of the store. Thread-safe.
+ * Counts the entries that one follower has received and not applied yet, against a limit for all
+ * groups of the store. Thread-safe.
  */
 final class UnappliedEntries {
   private record Batch(long last, int bytes) {}
@@ -19,9 +20,7 @@ final class UnappliedEntries {
   @GuardedBy("this")
   private boolean ended;
 
-  /**
-   * @param store counts the entries of all groups
-   */
+  /** @param store counts the entries of all groups */
   UnappliedEntries(MemoryPool store) {
     this.store = store;
   }
@@ -29,8 +28,9 @@ final class UnappliedEntries {
   /**
    * Reserves memory for entries that have arrived.
    *
-   * @param applying whether the replica has committed entries to apply. Only then may the entries be refused: memory becomes free without
-   *     further messages. Otherwise the replica may need just these entries to go on.
+   * @param applying whether the replica has committed entries to apply. Only then may the entries
+   *     be refused: memory becomes free without further messages. Otherwise the replica may need
+   *     just these entries to go on.
    */
   boolean tryReserve(int bytes, boolean applying) {
     if (applying) {
@@ -45,7 +45,10 @@ final class UnappliedEntries {
     store.release(bytes);
   }
 
-  /** The entries, for which memory is reserved, are in the log, instead of all that it had from the first index on. */
+  /**
+   * The entries, for which memory is reserved, are in the log, instead of all that it had from the
+   * first index on.
+   */
   synchronized void appended(long first, long last, int bytes) {
     for (Batch newest = batches.peekLast();
         newest != null && newest.last() >= first;

@@ -4,7 +4,6 @@ import io.quorate.api.Internal;
 
 /**
  * @deprecated use {@link StoreMessageListener}
- *
  * @hidden
  */
 @Internal

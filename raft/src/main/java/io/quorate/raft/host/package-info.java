@@ -1,5 +1,6 @@
 /**
- * Runs many Raft groups on shared threads, one database and one transport. Only this package controls jraft's nodes.
+ * Runs many Raft groups on shared threads, one database and one transport. Only this package
+ * controls jraft's nodes.
  */
 @NullMarked
 package io.quorate.raft.host;

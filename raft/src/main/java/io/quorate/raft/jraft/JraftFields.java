@@ -31,8 +31,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Accesses private members of jraft that have no accessor. No other class does this. All members are resolved when
- * this class is initialized, so a host does not start with a jraft version that lacks one. Thread-safe.
+ * Accesses private members of jraft that have no accessor. No other class does this. All members
+ * are resolved when this class is initialized, so a host does not start with a jraft version that
+ * lacks one. Thread-safe.
  */
 public final class JraftFields {
   /** Type of the events of the log stage. */
@@ -117,8 +118,8 @@ public final class JraftFields {
   }
 
   /**
-   * The thread of jraft's read service, one for each group. The service is replaced by {@code ReadIndexService}, so the
-   * thread is unnecessary.
+   * The thread of jraft's read service, one for each group. The service is replaced by
+   * {@code ReadIndexService}, so the thread is unnecessary.
    */
   public static ScheduledExecutorService readScanner(NodeImpl node) {
     return (ScheduledExecutorService) get(READ_SCANNER, get(READ_SERVICE, node));
@@ -134,14 +135,17 @@ public final class JraftFields {
   }
 
   /**
-   * Returns whether a successful response has confirmed the replicator's next index. Read without its lock, so the
-   * value may be outdated.
+   * Returns whether a successful response has confirmed the replicator's next index. Read without
+   * its lock, so the value may be outdated.
    */
   public static boolean hasSucceeded(ThreadId replicator) {
     return (Boolean) get(HAS_SUCCEEDED, replicator.getData());
   }
 
-  /** Sets the time of the last contact with the leader, or of a leader with its majority, in jraft's monotonic milliseconds. */
+  /**
+   * Sets the time of the last contact with the leader, or of a leader with its majority, in jraft's
+   * monotonic milliseconds.
+   */
   public static void setLeaderContact(NodeImpl node, long millis) {
     set(LEADER_CONTACT, node, millis);
   }
@@ -185,7 +189,10 @@ public final class JraftFields {
         .toList();
   }
 
-  /** Makes jraft assume that the JVM has no signals. The field is static and final, so only {@code Unsafe} can clear it. */
+  /**
+   * Makes jraft assume that the JVM has no signals. The field is static and final, so only
+   * {@code Unsafe} can clear it.
+   */
   static void disableSignals() throws ReflectiveOperationException {
     if (!SignalHelper.supportSignal()) {
       return;

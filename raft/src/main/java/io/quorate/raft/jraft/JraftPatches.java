@@ -18,8 +18,8 @@ public final class JraftPatches {
   /**
    * Call it before the first node is created. Later calls change nothing.
    *
-   * @throws IllegalStateException if the original Disruptor is on the class path, or if jraft lacks a private member
-   *     that this module uses
+   * @throws IllegalStateException if the original Disruptor is on the class path, or if jraft lacks
+   *     a private member that this module uses
    */
   public static void apply() {
     // jraft reads the property once. Without it each thread would keep up to 256 buffers of up to 4

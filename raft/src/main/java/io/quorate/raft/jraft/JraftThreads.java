@@ -12,18 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the tasks that jraft submits to its own process-wide thread pools. Those pools have no queue and throw an
- * exception when all 64 or 100 threads are busy. jraft does not handle this: a heartbeat timer would never be set
- * again, or an append would never reach the disk. So the pools are shut down, and their rejected tasks run here in FIFO
- * order, on few threads that stop when idle.
+ * Runs the tasks that jraft submits to its own process-wide thread pools. Those pools have no queue
+ * and throw an exception when all 64 or 100 threads are busy. jraft does not handle this: a
+ * heartbeat timer would never be set again, or an append would never reach the disk. So the pools
+ * are shut down, and their rejected tasks run here in FIFO order, on few threads that stop when
+ * idle.
  */
 public final class JraftThreads {
   private static final Logger LOG = LoggerFactory.getLogger(JraftThreads.class);
   private static final int THREADS = 16;
 
   /**
-   * Tasks that the current thread submitted while it runs timers. It runs them itself afterwards, when it holds no
-   * lock.
+   * Tasks that the current thread submitted while it runs timers. It runs them itself afterwards,
+   * when it holds no lock.
    */
   private static final ThreadLocal<@Nullable Deque<Runnable>> DEFERRED_TASKS = new ThreadLocal<>();
 
@@ -66,8 +67,8 @@ public final class JraftThreads {
   }
 
   /**
-   * Runs a task and then, on the same thread, the tasks that it submitted to jraft's pools. This saves a thread switch
-   * for each heartbeat.
+   * Runs a task and then, on the same thread, the tasks that it submitted to jraft's pools. This
+   * saves a thread switch for each heartbeat.
    */
   public static void runWithDeferredTasks(Runnable task) {
     Deque<Runnable> deferred = new ArrayDeque<>(2);

@@ -1,4 +1,7 @@
-/** What this module changes in jraft from outside. {@code docs/jraft.md} lists every patch. Internal. */
+/**
+ * What this module changes in jraft from outside. {@code docs/jraft.md} lists every patch.
+ * Internal.
+ */
 @Internal
 @NullMarked
 package io.quorate.raft.jraft;

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs actions at the end of the batch that the current thread handles, each once, however often the batch requests it. So a
- * batch wakes each connection once and sends one message for everything that it has made ready. Confined to its thread.
+ * Runs actions at the end of the batch that the current thread handles, each once, however often
+ * the batch requests it. So a batch wakes each connection once and sends one message for everything
+ * that it has made ready. Confined to its thread.
  */
 public final class BatchEnd {
   private static final Logger LOG = LoggerFactory.getLogger(BatchEnd.class);

@@ -7,10 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stage of one group whose disk writes are combined with those of other groups. jraft's handlers write synchronously,
- * one group at a time. So a {@link StageLoop} makes the write for a batch of events first. The handler then receives
- * the events, finds its write done, and does not block. A batch that the loop has not written reaches the handler on
- * another executor, and the handler writes it. Thread-safe.
+ * A stage of one group whose disk writes are combined with those of other groups. jraft's handlers
+ * write synchronously, one group at a time. So a {@link StageLoop} makes the write for a batch of
+ * events first. The handler then receives the events, finds its write done, and does not block. A
+ * batch that the loop has not written reaches the handler on another executor, and the handler
+ * writes it. Thread-safe.
  *
  * @param <E> type of the events
  * @param <W> type of the writes
@@ -20,7 +21,10 @@ public final class BatchedStage<E, W extends StageLoop.Write> extends EventQueue
 
   /** Prepares writes. Never runs concurrently with the stage's handler. */
   public interface Preparer<E, W> {
-    /** Returns the write that the handler would make for the events; null if it cannot be shared. Changes nothing. */
+    /**
+     * Returns the write that the handler would make for the events; null if it cannot be shared.
+     * Changes nothing.
+     */
     @Nullable
     W prepare(List<E> events);
   }
@@ -48,7 +52,9 @@ public final class BatchedStage<E, W extends StageLoop.Write> extends EventQueue
     loop.submit(this);
   }
 
-  /** Takes the queued events and prepares their write. Returns null if they went to the fallback. */
+  /**
+   * Takes the queued events and prepares their write. Returns null if they went to the fallback.
+   */
   StageLoop.@Nullable Prepared<W> prepare() {
     List<E> events = take();
     W write = tryPrepare(events);

@@ -6,6 +6,9 @@ public enum BlockingMode {
   MAY_BLOCK,
   /** Never blocks and runs only for a short time. */
   NON_BLOCKING,
-  /** Like {@link #NON_BLOCKING}. The same holds for the tasks that it passes to {@link LocalRunQueue#takesCallback}. */
+  /**
+   * Like {@link #NON_BLOCKING}. The same holds for the tasks that it passes to
+   * {@link LocalRunQueue#takesCallback}.
+   */
   NON_BLOCKING_WITH_TASKS
 }

@@ -9,8 +9,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Rejects a class path that contains the original LMAX Disruptor. Its classes and our replacements would hide each
- * other.
+ * Rejects a class path that contains the original LMAX Disruptor. Its classes and our replacements
+ * would hide each other.
  */
 public final class DisruptorGuard {
   private static final String RING = "com/lmax/disruptor/RingBuffer.class";
@@ -18,7 +18,8 @@ public final class DisruptorGuard {
   private DisruptorGuard() {}
 
   /**
-   * Checks the classes that this class loader finds. The host calls it once, before any group starts.
+   * Checks the classes that this class loader finds. The host calls it once, before any group
+   * starts.
    *
    * @throws IllegalStateException with the location of the other artifact
    */

@@ -10,8 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded queue whose events are handled in order, one batch at a time. Subclasses decide on which thread. An idle
- * queue uses no thread and almost no memory. Thread-safe; publishers never block.
+ * A bounded queue whose events are handled in order, one batch at a time. Subclasses decide on
+ * which thread. An idle queue uses no thread and almost no memory. Thread-safe; publishers never
+ * block.
  *
  * @param <E> type of the events, each created for one publication
  */
@@ -38,7 +39,10 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
   @GuardedBy("lock")
   private boolean closed;
 
-  /** Number of events that are queued or being handled. Above 0, a batch is scheduled. Changed under the lock. */
+  /**
+   * Number of events that are queued or being handled. Above 0, a batch is scheduled. Changed under
+   * the lock.
+   */
   private final AtomicInteger depth = new AtomicInteger();
 
   private volatile @Nullable Thread handling;
@@ -103,7 +107,10 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
     return true;
   }
 
-  /** Accepts no more events and waits until the queued ones are handled. Does not wait if its own handler calls it. */
+  /**
+   * Accepts no more events and waits until the queued ones are handled. Does not wait if its own
+   * handler calls it.
+   */
   public void close() {
     LocalRunQueue.handOver();
     lock.lock();
@@ -133,7 +140,10 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
     }
   }
 
-  /** Like {@link #take}, but returns null if an event may block, or if there are more events than the limit. */
+  /**
+   * Like {@link #take}, but returns null if an event may block, or if there are more events than
+   * the limit.
+   */
   final @Nullable List<E> takeNonBlocking(int limit) {
     lock.lock();
     try {
@@ -143,7 +153,10 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
     }
   }
 
-  /** Passes a batch to the handler. Returns true if more events are queued: the caller must then schedule them. */
+  /**
+   * Passes a batch to the handler. Returns true if more events are queued: the caller must then
+   * schedule them.
+   */
   final boolean handle(List<E> batch) {
     handling = Thread.currentThread();
     int size = batch.size();

@@ -2,9 +2,7 @@ package io.quorate.raft.mailbox;
 
 import java.util.concurrent.Executor;
 
-/**
- * @deprecated use {@link LocalRunQueue}
- */
+/** @deprecated use {@link LocalRunQueue} */
 @Deprecated
 public final class Following {
   private Following() {}

@@ -13,17 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a thread run the non-blocking mailboxes that it wakes, since a thread switch costs more than most of their work.
- * They run in the order of their wake-ups, so all groups of a message pass one stage before the next stage begins. What
- * they send leaves together ({@link BatchEnd}). Work that remains after {@link #BUDGET_NANOS} moves to the pools.
- * Confined to its thread.
+ * Lets a thread run the non-blocking mailboxes that it wakes, since a thread switch costs more than
+ * most of their work. They run in the order of their wake-ups, so all groups of a message pass one
+ * stage before the next stage begins. What they send leaves together ({@link BatchEnd}). Work that
+ * remains after {@link #BUDGET_NANOS} moves to the pools. Confined to its thread.
  */
 public final class LocalRunQueue {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRunQueue.class);
   private static final ThreadLocal<LocalRunQueue> HERE =
       ThreadLocal.withInitial(LocalRunQueue::new);
 
-  /** Limits how long the other connections of an event loop wait, and spreads a high load over the threads. */
+  /**
+   * Limits how long the other connections of an event loop wait, and spreads a high load over the
+   * threads.
+   */
   static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /**
@@ -42,8 +45,8 @@ public final class LocalRunQueue {
   private LocalRunQueue() {}
 
   /**
-   * Runs the arrival, and then the non-blocking mailboxes that it wakes, directly or through each other. Inside another
-   * call, the mailboxes are left to that call. The caller must hold no lock.
+   * Runs the arrival, and then the non-blocking mailboxes that it wakes, directly or through each
+   * other. Inside another call, the mailboxes are left to that call. The caller must hold no lock.
    */
   public static void handle(Runnable arrival) {
     handle(arrival, System::nanoTime, BUDGET_NANOS);
@@ -54,17 +57,13 @@ public final class LocalRunQueue {
     handle(arrivals, System::nanoTime, 0);
   }
 
-  /**
-   * @deprecated use {@link #handle}
-   */
+  /** @deprecated use {@link #handle} */
   @Deprecated
   public static void togetherHere(Runnable arrivals) {
     handle(arrivals);
   }
 
-  /**
-   * @deprecated use {@link #handle}
-   */
+  /** @deprecated use {@link #handle} */
   @Deprecated
   public static void togetherOnLoop(Runnable arrivals) {
     handle(arrivals);
@@ -112,7 +111,9 @@ public final class LocalRunQueue {
     callbacks = false;
   }
 
-  /** Queues a task after the current work of this thread. Returns false outside of {@link #handle}. */
+  /**
+   * Queues a task after the current work of this thread. Returns false outside of {@link #handle}.
+   */
   static boolean takes(Task task) {
     LocalRunQueue here = HERE.get();
     return here.open && here.tasks.add(task);
@@ -124,8 +125,8 @@ public final class LocalRunQueue {
   }
 
   /**
-   * Queues a task after the current work of this thread, if the current stage only creates short, non-blocking tasks.
-   * Otherwise returns false.
+   * Queues a task after the current work of this thread, if the current stage only creates short,
+   * non-blocking tasks. Otherwise returns false.
    *
    * @param executor runs the task if this thread is too busy
    */

@@ -5,12 +5,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue whose handler receives one event at a time, in order, on threads shared with all other mailboxes. Each stage
- * of a group owns one. An idle mailbox uses no thread and almost no memory. Publishers never block.
+ * A queue whose handler receives one event at a time, in order, on threads shared with all other
+ * mailboxes. Each stage of a group owns one. An idle mailbox uses no thread and almost no memory.
+ * Publishers never block.
  *
- * <p>A drain stays on one thread and handles all available events as one batch. After {@link #SLICE} events it moves to
- * the end of the executor's queue. A non-blocking mailbox on a {@link MailboxPool} runs on the thread that publishes
- * its first event, if that thread has a {@link LocalRunQueue}.
+ * <p>A drain stays on one thread and handles all available events as one batch. After
+ * {@link #SLICE} events it moves to the end of the executor's queue. A non-blocking mailbox on a
+ * {@link MailboxPool} runs on the thread that publishes its first event, if that thread has a
+ * {@link LocalRunQueue}.
  *
  * @param <E> type of the events, each created for one publication
  */
@@ -41,9 +43,7 @@ public final class Mailbox<E> extends EventQueue<E> {
     this(capacity, executor, handler, failures, BlockingMode.MAY_BLOCK);
   }
 
-  /**
-   * @deprecated pass a {@link BlockingMode}
-   */
+  /** @deprecated pass a {@link BlockingMode} */
   @Deprecated
   public Mailbox(
       int capacity, Executor executor, Handler<E> handler, FailureHandler<E> failures, Pace pace) {
@@ -51,8 +51,8 @@ public final class Mailbox<E> extends EventQueue<E> {
   }
 
   /**
-   * Creates a mailbox with a declared blocking mode. The mode matters only on a {@link
-   * MailboxPool}.
+   * Creates a mailbox with a declared blocking mode. The mode matters only on a
+   * {@link MailboxPool}.
    */
   public Mailbox(
       int capacity,
@@ -68,12 +68,18 @@ public final class Mailbox<E> extends EventQueue<E> {
         : null;
   }
 
-  /** Like {@link #offer}, for an event on which the handler may block. Only the mailbox's executor handles it. */
+  /**
+   * Like {@link #offer}, for an event on which the handler may block. Only the mailbox's executor
+   * handles it.
+   */
   public boolean offerBlocking(E event) {
     return add(event, /* beyondCapacity= */ false, /* mayBlock= */ true);
   }
 
-  /** Like {@link #put}, for an event on which the handler may block. Only the mailbox's executor handles it. */
+  /**
+   * Like {@link #put}, for an event on which the handler may block. Only the mailbox's executor
+   * handles it.
+   */
   public void putBlocking(E event) {
     add(event, /* beyondCapacity= */ true, /* mayBlock= */ true);
   }

@@ -9,11 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shared threads for mailboxes whose handlers do not block. One thread may run several mailboxes one after the other,
- * also those of another pool, if this saves a wake-up ({@link LocalRunQueue}). Thread-safe.
+ * Shared threads for mailboxes whose handlers do not block. One thread may run several mailboxes
+ * one after the other, also those of another pool, if this saves a wake-up ({@link LocalRunQueue}).
+ * Thread-safe.
  *
- * <p>It uses a fork-join pool in FIFO mode. Such a pool passes tasks from a worker to itself without a wake-up and
- * wakes the most recently active worker. An ordinary thread pool would rotate through all its threads.
+ * <p>It uses a fork-join pool in FIFO mode. Such a pool passes tasks from a worker to itself
+ * without a wake-up and wakes the most recently active worker. An ordinary thread pool would rotate
+ * through all its threads.
  */
 public final class MailboxPool implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(MailboxPool.class);
@@ -51,7 +53,10 @@ public final class MailboxPool implements Executor {
     return pool.getQueuedTaskCount() + pool.getQueuedSubmissionCount();
   }
 
-  /** Accepts no more tasks and waits for the queued ones. Returns whether all of them ended within the timeout. */
+  /**
+   * Accepts no more tasks and waits for the queued ones. Returns whether all of them ended within
+   * the timeout.
+   */
   public boolean close(Duration timeout) throws InterruptedException {
     pool.shutdown();
     return pool.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);

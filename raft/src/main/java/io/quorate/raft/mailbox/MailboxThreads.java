@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that all mailboxes of the process share. They are static because jraft creates its stages without a
- * reference to the host. They are daemon threads that stop when idle, and are never shut down.
+ * The threads that all mailboxes of the process share. They are static because jraft creates its
+ * stages without a reference to the host. They are daemon threads that stop when idle, and are
+ * never shut down.
  */
 public final class MailboxThreads {
   private static final Logger LOG = LoggerFactory.getLogger(MailboxThreads.class);

@@ -1,8 +1,6 @@
 package io.quorate.raft.mailbox;
 
-/**
- * @deprecated use {@link BlockingMode}
- */
+/** @deprecated use {@link BlockingMode} */
 @Deprecated
 public enum Pace {
   SLOW(BlockingMode.MAY_BLOCK),

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a host provide the queues of a jraft node's stages. jraft creates its stages without a reference to the host, so
- * the factory is bound to the thread that starts the node.
+ * Lets a host provide the queues of a jraft node's stages. jraft creates its stages without a
+ * reference to the host, so the factory is bound to the thread that starts the node.
  */
 public abstract class StageFactory {
   private static final ThreadLocal<@Nullable StageFactory> STARTING = new ThreadLocal<>();
@@ -25,7 +25,10 @@ public abstract class StageFactory {
     }
   }
 
-  /** Returns the queue for the stage with this type of events; empty if the stage is a plain {@link Mailbox}. */
+  /**
+   * Returns the queue for the stage with this type of events; empty if the stage is a plain
+   * {@link Mailbox}.
+   */
   public abstract <E> Optional<EventQueue<E>> create(
       Class<?> eventType,
       int capacity,

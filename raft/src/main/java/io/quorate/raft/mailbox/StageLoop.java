@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one stage for all groups of a store, in rounds. A round prepares the writes of all groups with events, makes
- * them as one write, and then runs the groups' handlers. Events that arrive meanwhile share the next round, so rounds
- * grow with the load. Thread-safe.
+ * Runs one stage for all groups of a store, in rounds. A round prepares the writes of all groups
+ * with events, makes them as one write, and then runs the groups' handlers. Events that arrive
+ * meanwhile share the next round, so rounds grow with the load. Thread-safe.
  *
- * <p>One thread runs the loop as long as it keeps up. If work has waited for too long, another thread joins, and leaves
- * when no work waits. So a group with a large entry or a slow disk read does not stop the others, and a high load uses
- * several processors.
+ * <p>One thread runs the loop as long as it keeps up. If work has waited for too long, another
+ * thread joins, and leaves when no work waits. So a group with a large entry or a slow disk read
+ * does not stop the others, and a high load uses several processors.
  *
  * @param <W> type of the writes
  */
@@ -47,8 +47,8 @@ public final class StageLoop<W extends StageLoop.Write> {
    */
   public record Limits(int threads, int roundBytes, Duration maxWait) {
     /**
-     * Returns the defaults. At 1 MiB the fixed cost of a write no longer matters. 5 ms are longer than a usual round, and
-     * far shorter than any timeout.
+     * Returns the defaults. At 1 MiB the fixed cost of a write no longer matters. 5 ms are longer
+     * than a usual round, and far shorter than any timeout.
      */
     public static Limits defaults() {
       return new Limits(MailboxConfig.defaults().computeThreads(), 1 << 20, Duration.ofMillis(5));
@@ -92,7 +92,8 @@ public final class StageLoop<W extends StageLoop.Write> {
   /**
    * Creates an idle loop.
    *
-   * @param writer makes the writes of a round; may be called concurrently, with writes of different groups
+   * @param writer makes the writes of a round; may be called concurrently, with writes of different
+   *     groups
    * @param clock monotonic time in nanoseconds
    */
   public StageLoop(Limits limits, Executor threads, Consumer<List<W>> writer, LongSupplier clock) {
@@ -125,7 +126,10 @@ public final class StageLoop<W extends StageLoop.Write> {
     BatchEnd.run(wake);
   }
 
-  /** Starts a thread if the loop needs one. The owner also calls this periodically, in case a thread is blocked. */
+  /**
+   * Starts a thread if the loop needs one. The owner also calls this periodically, in case a thread
+   * is blocked.
+   */
   public void wake() {
     lock.lock();
     try {

@@ -1,4 +1,7 @@
 package io.quorate.raft.mailbox;
 
-/** Marks our replacement classes in the package of LMAX Disruptor, to distinguish them from the original ones. */
+/**
+ * Marks our replacement classes in the package of LMAX Disruptor, to distinguish them from the
+ * original ones.
+ */
 public interface StandIn {}

@@ -1,4 +1,6 @@
-/** Mailboxes on shared threads. jraft's stages run on them, so a group needs no threads of its own. */
+/**
+ * Mailboxes on shared threads. jraft's stages run on them, so a group needs no threads of its own.
+ */
 @Internal
 @NullMarked
 package io.quorate.raft.mailbox;

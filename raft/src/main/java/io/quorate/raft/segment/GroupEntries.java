@@ -4,10 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Positions of one group's entries in the segments, for a range of indexes without gaps. Thread-safe.
+ * Positions of one group's entries in the segments, for a range of indexes without gaps.
+ * Thread-safe.
  *
- * <p>Entries are only added at the end. Whoever removes entries or moves them to another place must hold {@link
- * #structure}, since a move consists of several steps.
+ * <p>Entries are only added at the end. Whoever removes entries or moves them to another place must
+ * hold {@link #structure}, since a move consists of several steps.
  */
 public final class GroupEntries {
   private static final int SMALLEST = 8;
@@ -67,7 +68,10 @@ public final class GroupEntries {
     return size == 0 || index < first || index >= first + size ? 0 : at((int) (index - first));
   }
 
-  /** Adds an entry. It replaces all entries from its index on, and all entries if there would be a gap. */
+  /**
+   * Adds an entry. It replaces all entries from its index on, and all entries if there would be a
+   * gap.
+   */
   synchronized void add(long index, long position) {
     if (size > 0 && index < first + size) {
       truncateAfter(index - 1);
@@ -101,7 +105,10 @@ public final class GroupEntries {
     }
   }
 
-  /** Called when the entries up to the index were copied to another place, where they are read from now on. */
+  /**
+   * Called when the entries up to the index were copied to another place, where they are read from
+   * now on.
+   */
   public synchronized void moved(long index) {
     lastMoved = Math.max(lastMoved, index);
     truncateBefore(index + 1);
@@ -134,14 +141,17 @@ public final class GroupEntries {
     return count == 0 ? 0 : first + count - 1;
   }
 
-  /** Returns the number of the segment with the first entry, or {@code Integer.MAX_VALUE} if there is no entry. */
+  /**
+   * Returns the number of the segment with the first entry, or {@code Integer.MAX_VALUE} if there
+   * is no entry.
+   */
   synchronized int oldestSegment() {
     return size == 0 ? Integer.MAX_VALUE : SegmentPosition.segment(at(0));
   }
 
   /**
-   * Marks the log as used by a replica, or as deleted. Until the next use it is not certain whether the deletion has
-   * taken place.
+   * Marks the log as used by a replica, or as deleted. Until the next use it is not certain whether
+   * the deletion has taken place.
    */
   synchronized void mark(boolean inUse, boolean isDeleted) {
     used = inUse;

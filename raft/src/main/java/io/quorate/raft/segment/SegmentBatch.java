@@ -39,7 +39,10 @@ public final class SegmentBatch {
     return batch;
   }
 
-  /** Adds the next entry and returns where in {@link #array} its content of this length must be written. */
+  /**
+   * Adds the next entry and returns where in {@link #array} its content of this length must be
+   * written.
+   */
   public int add(int contentLength) {
     return add(SegmentFormat.ENTRY, firstIndex + count, contentLength);
   }
@@ -73,7 +76,8 @@ public final class SegmentBatch {
   }
 
   /**
-   * Enters the records into the group's positions. Called after they are durable, before the next append.
+   * Enters the records into the group's positions. Called after they are durable, before the next
+   * append.
    *
    * @param position of the first record
    */

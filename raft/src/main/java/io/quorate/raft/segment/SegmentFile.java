@@ -17,11 +17,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One file of the segmented log. All calls block on disk I/O on the calling thread. Writes must not overlap; reads are
- * thread-safe.
+ * One file of the segmented log. All calls block on disk I/O on the calling thread. Writes must not
+ * overlap; reads are thread-safe.
  *
- * <p>An asynchronous channel is used because an interrupted thread closes every other kind of channel that it writes
- * to.
+ * <p>An asynchronous channel is used because an interrupted thread closes every other kind of
+ * channel that it writes to.
  */
 final class SegmentFile implements AutoCloseable {
   private static final AbstractExecutorService CALLER = new CallingThread();
@@ -29,8 +29,8 @@ final class SegmentFile implements AutoCloseable {
       Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
 
   /**
-   * While the file is new, it is extended by as many zeros at a time. A sync is a third faster if the file does not
-   * grow.
+   * While the file is new, it is extended by as many zeros at a time. A sync is a third faster if
+   * the file does not grow.
    */
   private static final ByteBuffer EXTENSION = ByteBuffer.allocateDirect(256 << 10);
 
@@ -65,8 +65,9 @@ final class SegmentFile implements AutoCloseable {
   }
 
   /**
-   * Replaces the file by a synced copy of its first bytes, and closes it. The caller must sync the directory. A write in place
-   * would not do: after a failed write, a file system may keep treating the blocks as unwritten.
+   * Replaces the file by a synced copy of its first bytes, and closes it. The caller must sync the
+   * directory. A write in place would not do: after a failed write, a file system may keep treating
+   * the blocks as unwritten.
    */
   SegmentFile rewrite(long length) throws IOException {
     Path copy = path.resolveSibling("segment.new");

@@ -4,11 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Format of a segment: consecutive blocks, each written and synced at once, with the records of any groups.
+ * Format of a segment: consecutive blocks, each written and synced at once, with the records of any
+ * groups.
  *
- * <p>Format of a block: magic number with the format (4 bytes), CRC-32C of the rest (4), its own position (8), position
- * of the block before (8), length of the records (4), records, zeros up to a multiple of 8. The own position
- * distinguishes the block from those that the file held before it was reused.
+ * <p>Format of a block: magic number with the format (4 bytes), CRC-32C of the rest (4), its own
+ * position (8), position of the block before (8), length of the records (4), records, zeros up to a
+ * multiple of 8. The own position distinguishes the block from those that the file held before it
+ * was reused.
  *
  * <p>Format of a record: kind (1), group (8), index (8), length of the content (4), content.
  */
@@ -58,7 +60,8 @@ final class SegmentFormat {
   }
 
   /**
-   * Returns the length of the records if the bytes can be the header of the block at the position; -1 otherwise.
+   * Returns the length of the records if the bytes can be the header of the block at the position;
+   * -1 otherwise.
    *
    * @param header at least {@link #BLOCK_HEADER} bytes
    */

@@ -1,8 +1,8 @@
 package io.quorate.raft.segment;
 
 /**
- * Positions in the segmented log: the number of the segment (upper half) and the offset in it. Later records have
- * greater positions, also after a restart.
+ * Positions in the segmented log: the number of the segment (upper half) and the offset in it.
+ * Later records have greater positions, also after a restart.
  */
 final class SegmentPosition {
   private static final int OFFSET_BITS = 32;

@@ -9,7 +9,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
-/** Reads the segments of a stopped process without changing them. Not thread-safe. Blocks on disk I/O. */
+/**
+ * Reads the segments of a stopped process without changing them. Not thread-safe. Blocks on disk
+ * I/O.
+ */
 public final class SegmentReader implements AutoCloseable {
   private final Map<Integer, SegmentFile> files = new TreeMap<>();
   private final SegmentRecovery recovery;
@@ -20,8 +23,8 @@ public final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * Reads the segments up to their end or the first corrupt block. The parameters are those of {@link
-   * SegmentedLog#open}.
+   * Reads the segments up to their end or the first corrupt block. The parameters are those of
+   * {@link SegmentedLog#open}.
    */
   public static SegmentReader open(Path directory, LongUnaryOperator logStart, long synced)
       throws IOException {

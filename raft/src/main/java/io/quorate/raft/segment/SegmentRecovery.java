@@ -11,9 +11,10 @@ import java.util.function.LongUnaryOperator;
 /**
  * Reads the segments at start and finds the end of the log. Blocks on disk I/O. Not thread-safe.
  *
- * <p>The last block may be incomplete after a crash; it was not acknowledged. A block is written only after the one
- * before it was synced. So an unreadable block that is followed by a valid one was acknowledged, and its loss is an
- * error. The owner keeps the position of the last synced block to find the loss of the last one, too.
+ * <p>The last block may be incomplete after a crash; it was not acknowledged. A block is written
+ * only after the one before it was synced. So an unreadable block that is followed by a valid one
+ * was acknowledged, and its loss is an error. The owner keeps the position of the last synced block
+ * to find the loss of the last one, too.
  */
 final class SegmentRecovery {
   private static final int WINDOW = 256 << 10;
@@ -35,8 +36,8 @@ final class SegmentRecovery {
   /**
    * Creates a reader for one start.
    *
-   * @param logStart returns for a group the position at which its present log begins; {@code Long.MAX_VALUE} if it has
-   *     none
+   * @param logStart returns for a group the position at which its present log begins;
+   *     {@code Long.MAX_VALUE} if it has none
    */
   SegmentRecovery(LongUnaryOperator logStart) {
     this.logStart = logStart;
@@ -86,7 +87,10 @@ final class SegmentRecovery {
     }
   }
 
-  /** Returns the length of the records of the block at the offset, which is then in the window; -1 if there is none. */
+  /**
+   * Returns the length of the records of the block at the offset, which is then in the window; -1
+   * if there is none.
+   */
   private int validBlock(SegmentFile file, long offset) throws IOException {
     if (!load(file, offset, SegmentFormat.BLOCK_HEADER)) {
       return -1;
@@ -145,8 +149,8 @@ final class SegmentRecovery {
   }
 
   /**
-   * Returns for each group the lowest index that the segments say something about. Entries from there on that are
-   * stored elsewhere are older.
+   * Returns for each group the lowest index that the segments say something about. Entries from
+   * there on that are stored elsewhere are older.
    */
   Map<Long, Long> lowest() {
     return lowest;

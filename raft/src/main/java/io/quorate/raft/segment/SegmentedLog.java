@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest part of the Raft log of all groups, in a few files that are reused. Each {@link #write} appends one block
- * and syncs it.
+ * The newest part of the Raft log of all groups, in a few files that are reused. Each
+ * {@link #write} appends one block and syncs it.
  *
- * <p>When there are more than the configured number of segments, the owner must move the entries that are still needed
- * out of the oldest one, and then call {@link #releaseOldest}. Only one thread at a time may write, and only one may
- * release. Everything else is thread-safe.
+ * <p>When there are more than the configured number of segments, the owner must move the entries
+ * that are still needed out of the oldest one, and then call {@link #releaseOldest}. Only one
+ * thread at a time may write, and only one may release. Everything else is thread-safe.
  */
 public final class SegmentedLog implements AutoCloseable {
   private static final String SEGMENT = ".segment";
@@ -37,8 +37,8 @@ public final class SegmentedLog implements AutoCloseable {
   private static final int READ_AHEAD = 4 << 10;
 
   /**
-   * Zeros that extend each write to the end of a page. For a partial write to a reused file the kernel reads the page
-   * from disk first, unless it is still cached.
+   * Zeros that extend each write to the end of a page. For a partial write to a reused file the
+   * kernel reads the page from disk first, unless it is still cached.
    */
   private static final byte[] PAGE = new byte[4 << 10];
 
@@ -118,8 +118,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * The last sync of the previous process may have failed. The kernel then returns the pages from its cache and reports
-   * success for later syncs, but does not write them.
+   * The last sync of the previous process may have failed. The kernel then returns the pages from
+   * its cache and reports success for later syncs, but does not write them.
    */
   private void discardFailedWrites(long synced) throws IOException {
     if (last > synced && SegmentPosition.segment(last) == current.number()) {
@@ -133,8 +133,8 @@ public final class SegmentedLog implements AutoCloseable {
   /**
    * Opens or creates the log.
    *
-   * @param logStart returns for a group the value of {@link #end} at the beginning of its present log, or {@code
-   *     Long.MAX_VALUE} if it has none; earlier entries are ignored
+   * @param logStart returns for a group the value of {@link #end} at the beginning of its present
+   *     log, or {@code Long.MAX_VALUE} if it has none; earlier entries are ignored
    * @param synced last value that {@code onSynced} received, or an earlier one
    * @param onSynced receives the position of each synced block
    * @throws IOException if the log cannot be read up to the last synced block
@@ -187,8 +187,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Returns for each group the lowest index that the segments contained at start. Entries from there on that are stored
-   * elsewhere are outdated.
+   * Returns for each group the lowest index that the segments contained at start. Entries from
+   * there on that are stored elsewhere are outdated.
    */
   public Map<Long, Long> lowestAtStart() {
     return lowest;
@@ -212,8 +212,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Called before the deletion of a log that is not in use, with the result of the deletion not yet known. Waits until
-   * none of its entries is being moved.
+   * Called before the deletion of a log that is not in use, with the result of the deletion not yet
+   * known. Waits until none of its entries is being moved.
    */
   public void prepareDelete(long group) {
     GroupEntries entries = groups.get(group);
@@ -233,8 +233,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Appends the batches as one block. They are durable when the method returns. After an exception nothing more may be
-   * written.
+   * Appends the batches as one block. They are durable when the method returns. After an exception
+   * nothing more may be written.
    */
   public void write(List<SegmentBatch> batches) throws IOException {
     int length = 0;
@@ -299,8 +299,8 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
-   * Returns the content of an entry; empty if it is in no segment. If the record cannot be found at its position, the
-   * content has no bytes.
+   * Returns the content of an entry; empty if it is in no segment. If the record cannot be found at
+   * its position, the content has no bytes.
    */
   public Optional<byte[]> read(GroupEntries entries, long index) throws IOException {
     while (true) {

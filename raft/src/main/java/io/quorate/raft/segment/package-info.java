@@ -1,5 +1,6 @@
 /**
- * The Raft log of all groups in preallocated files that are reused. Knows neither jraft nor the database.
+ * The Raft log of all groups in preallocated files that are reused. Knows neither jraft nor the
+ * database.
  */
 @Internal
 @NullMarked

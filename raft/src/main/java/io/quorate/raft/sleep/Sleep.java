@@ -14,14 +14,16 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
- * Decides when one replica sleeps and wakes. A sleeping replica runs no timers: a leader sends no heartbeats, and a follower
- * starts no election. Thread-safe. Times are monotonic milliseconds.
+ * Decides when one replica sleeps and wakes. A sleeping replica runs no timers: a leader sends no
+ * heartbeats, and a follower starts no election. Thread-safe. Times are monotonic milliseconds.
  *
- * <p>An idle leader offers sleep in its heartbeats. A follower that has the whole log accepts and sleeps, and the leader sleeps
- * when all have accepted. Each records the {@linkplain StoreLiveness epochs} of the stores that it depends on. {@link #check}
- * compares them with the current ones, so a wake-up does not depend on an event that could be missed.
+ * <p>An idle leader offers sleep in its heartbeats. A follower that has the whole log accepts and
+ * sleeps, and the leader sleeps when all have accepted. Each records the {@linkplain StoreLiveness
+ * epochs} of the stores that it depends on. {@link #check} compares them with the current ones, so
+ * a wake-up does not depend on an event that could be missed.
  *
- * <p>Sleep only delays timers. A wrong decision can delay an election, but cannot affect the safety of Raft.
+ * <p>Sleep only delays timers. A wrong decision can delay an election, but cannot affect the safety
+ * of Raft.
  */
 public final class Sleep {
   /** The replica. All methods but {@link #progress} are called under a lock and must not block. */
@@ -36,7 +38,10 @@ public final class Sleep {
 
     void resumeAfterStart();
 
-    /** Wakes the replica on that store. The term is one in which this replica was the leader and is no longer, or 0. */
+    /**
+     * Wakes the replica on that store. The term is one in which this replica was the leader and is
+     * no longer, or 0.
+     */
     void sendWakeUp(long store, long endedTerm);
 
     /** Returns the leader's view of the other members. */
@@ -62,7 +67,8 @@ public final class Sleep {
   /**
    * The state of a replica at a check.
    *
-   * @param settled present for a leader that has applied its whole log, and changes neither members nor leadership
+   * @param settled present for a leader that has applied its whole log, and changes neither members
+   *     nor leadership
    * @param wasCandidate whether the replica's last vote was for itself
    */
   public record Status(
@@ -132,7 +138,8 @@ public final class Sleep {
   }
 
   /**
-   * Advances a leader towards sleep, and returns why a sleeping replica must wake. Called once per heartbeat interval.
+   * Advances a leader towards sleep, and returns why a sleeping replica must wake. Called once per
+   * heartbeat interval.
    *
    * @param status evaluated only if the decision needs it
    */
@@ -261,7 +268,8 @@ public final class Sleep {
   }
 
   /**
-   * Called on a follower whose log matches a heartbeat with an offer. Returns whether it sleeps now.
+   * Called on a follower whose log matches a heartbeat with an offer. Returns whether it sleeps
+   * now.
    *
    * @param epoch of the leader's store when the heartbeat arrived
    */
@@ -329,7 +337,8 @@ public final class Sleep {
   }
 
   /**
-   * Returns how long a member has been silent, as the leader sees it. While both sleep, the heartbeats of its store count.
+   * Returns how long a member has been silent, as the leader sees it. While both sleep, the
+   * heartbeats of its store count.
    *
    * @param responseMillis time since its last response
    */

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the store heartbeats of other stores. Thread-safe.
  *
- * <p>An epoch is a period in which a store's heartbeats arrived on one stream without a gap. Within an epoch the store has not
- * restarted, and none of its messages was lost. Times are monotonic milliseconds.
+ * <p>An epoch is a period in which a store's heartbeats arrived on one stream without a gap. Within
+ * an epoch the store has not restarted, and none of its messages was lost. Times are monotonic
+ * milliseconds.
  */
 public final class StoreLiveness {
   /** The epoch of a store that is silent or disconnected. */
@@ -54,7 +55,9 @@ public final class StoreLiveness {
     contacts.computeIfPresent(store, (id, last) -> last.down(Connection.CLOSED));
   }
 
-  /** Called when a connection attempt has failed. Has no effect while the store's heartbeats arrive. */
+  /**
+   * Called when a connection attempt has failed. Has no effect while the store's heartbeats arrive.
+   */
   public void onRefused(long store, long now) {
     contacts.compute(store, (id, last) -> {
       if (last == null) {
@@ -64,7 +67,10 @@ public final class StoreLiveness {
     });
   }
 
-  /** Called when a connection attempt has succeeded. A store of an older build shows its return by nothing else. */
+  /**
+   * Called when a connection attempt has succeeded. A store of an older build shows its return by
+   * nothing else.
+   */
   public void onReached(long store) {
     contacts.computeIfPresent(
         store,

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Selects the replicas that wake in one check, so that those of a store never wake all at once. Stateless. */
+/**
+ * Selects the replicas that wake in one check, so that those of a store never wake all at once.
+ * Stateless.
+ */
 public final class WakeOrder {
   static final int MAX_PER_CHECK = 128;
 

@@ -1,5 +1,6 @@
 /**
- * Decides when idle replicas stop their heartbeats and timers, and when they wake. Has no threads, clocks or sockets.
+ * Decides when idle replicas stop their heartbeats and timers, and when they wake. Has no threads,
+ * clocks or sockets.
  */
 @Internal
 @NullMarked

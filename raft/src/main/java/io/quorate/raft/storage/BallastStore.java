@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * A placeholder file on disk. When it is deleted, a full disk has the space that a restart and deletes need. Owned by
- * {@link DiskSpaceLoop}. Not thread-safe; blocks on disk I/O.
+ * A placeholder file on disk. When it is deleted, a full disk has the space that a restart and
+ * deletes need. Owned by {@link DiskSpaceLoop}. Not thread-safe; blocks on disk I/O.
  */
 final class BallastStore {
   static final String FILE = "ballast";

@@ -20,7 +20,10 @@ final class ColumnFamilies {
   private final Map<String, ColumnFamilyHandle> handles;
   private final Map<String, ColumnFamilyOptions> onDemand;
 
-  /** A flush holds the read lock. If it missed a new family, it would make only parts of unlogged batches durable. */
+  /**
+   * A flush holds the read lock. If it missed a new family, it would make only parts of unlogged
+   * batches durable.
+   */
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
   /** @param onDemand options of the families that did not exist when the database was opened */

@@ -13,8 +13,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Copies of one group's configuration entries in family {@code raft}, so that a start does not read the log. Used by
- * the group's log stage only.
+ * Copies of one group's configuration entries in family {@code raft}, so that a start does not read
+ * the log. Used by the group's log stage only.
  */
 final class ConfigurationRows {
   private final RaftDatabase database;
@@ -29,8 +29,8 @@ final class ConfigurationRows {
   }
 
   /**
-   * Reads the configurations of a log that ends at the index. Later ones belong to entries that were never written or
-   * are truncated; they are deleted.
+   * Reads the configurations of a log that ends at the index. Later ones belong to entries that
+   * were never written or are truncated; they are deleted.
    */
   void load(@Nullable ConfigurationManager manager, long last) {
     WriteBatchEncoder outdated = new WriteBatchEncoder(64);
@@ -57,7 +57,9 @@ final class ConfigurationRows {
     }
   }
 
-  /** Adds the copy of an entry. It is sealed with the log's key, so that the same code reads both. */
+  /**
+   * Adds the copy of an entry. It is sealed with the log's key, so that the same code reads both.
+   */
   void put(WriteBatchEncoder batch, LogEntry entry) {
     long index = entry.getId().getIndex();
     int length = LogRecord.length(entry);

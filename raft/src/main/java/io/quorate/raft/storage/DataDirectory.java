@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of one process: a lock against a second process, and an identity file that is replaced atomically. Blocks on
- * disk I/O. Not thread-safe.
+ * The data directory of one process: a lock against a second process, and an identity file that is
+ * replaced atomically. Blocks on disk I/O. Not thread-safe.
  *
  * @hidden
  */
@@ -45,7 +45,8 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Creates the directory if it does not exist, and locks it.
    *
-   * @param identityName name of the identity file; if it does not exist, the directory must be empty
+   * @param identityName name of the identity file; if it does not exist, the directory must be
+   *     empty
    * @param owner type of the process, such as {@code PD}, for the error message
    * @throws RefusedException if another process uses the directory, or if it contains other data
    */
@@ -136,8 +137,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Checks that the directory of the database contains one. The owner calls it if its identity says that the database was created: opening it would
-   * create an empty one.
+   * Checks that the directory of the database contains one. The owner calls it if its identity says
+   * that the database was created: opening it would create an empty one.
    *
    * @throws DataLossException if it is missing
    */
@@ -162,8 +163,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Replaces the identity file. After a crash it has either the old or the new content. The change is durable when the
-   * method returns.
+   * Replaces the identity file. After a crash it has either the old or the new content. The change
+   * is durable when the method returns.
    */
   public void writeIdentity(byte[] content) {
     try {

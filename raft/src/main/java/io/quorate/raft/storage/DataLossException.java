@@ -4,8 +4,8 @@ import io.quorate.api.Api;
 import java.nio.file.Path;
 
 /**
- * A data directory has lost state that its process has acknowledged. The process must not vote under its old identity. The
- * message names the loss and the solution in one line.
+ * A data directory has lost state that its process has acknowledged. The process must not vote
+ * under its old identity. The message names the loss and the solution in one line.
  */
 @Api
 public final class DataLossException extends IllegalStateException {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Registers the metrics of the database and its log writer. The values are read only when they are collected.
- * Thread-safe.
+ * Registers the metrics of the database and its log writer. The values are read only when they are
+ * collected. Thread-safe.
  *
  * @hidden
  */

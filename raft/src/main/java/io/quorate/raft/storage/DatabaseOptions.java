@@ -19,15 +19,18 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * Creates the options of a store's database. Blocks and write buffers share one cache: the part that write buffers do
- * not use contains blocks. Not thread-safe.
+ * Creates the options of a store's database. Blocks and write buffers share one cache: the part
+ * that write buffers do not use contains blocks. Not thread-safe.
  */
 final class DatabaseOptions {
   private static final long MB = 1 << 20;
   private static final int BLOOM_BITS = 10;
   private static final int AUTOMATIC_SHARDS = -1;
 
-  /** Share of the cache in which filters, indexes and blocks that were read twice are safe from blocks that are read once. */
+  /**
+   * Share of the cache in which filters, indexes and blocks that were read twice are safe from
+   * blocks that are read once.
+   */
   private static final double HIGH_PRIORITY_SHARE = 0.5;
 
   /** Limits the buffers of one family, so that they cannot use the space of all families. */
@@ -42,8 +45,8 @@ final class DatabaseOptions {
   /**
    * Creates the shared cache.
    *
-   * @param opened receives all native objects in the order of their creation; they must be closed in reverse order
-   *     after the database
+   * @param opened receives all native objects in the order of their creation; they must be closed
+   *     in reverse order after the database
    */
   DatabaseOptions(RaftDatabaseConfig config, Deque<AutoCloseable> opened) {
     this.config = config;
@@ -117,8 +120,9 @@ final class DatabaseOptions {
   }
 
   /**
-   * Each file of the write-ahead log records where the one before it ends. Otherwise the replay would continue with the
-   * next file after a lost tail. RocksDB's Java API has no setter for this option.
+   * Each file of the write-ahead log records where the one before it ends. Otherwise the replay
+   * would continue with the next file after a lost tail. RocksDB's Java API has no setter for this
+   * option.
    */
   private static DBOptions withChainedLogs() {
     Properties chained = new Properties();
@@ -128,7 +132,8 @@ final class DatabaseOptions {
   }
 
   /**
-   * @param walBytes size of the write-ahead log at which RocksDB flushes the families with the oldest unflushed data
+   * @param walBytes size of the write-ahead log at which RocksDB flushes the families with the
+   *     oldest unflushed data
    */
   DBOptions database(long walBytes) {
     return keep(withChainedLogs())

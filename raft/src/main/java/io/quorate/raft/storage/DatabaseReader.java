@@ -36,8 +36,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads the database of a stopped process without changing a file. Not thread-safe. Blocks on disk I/O. Methods throw
- * {@link IllegalStateException} if a record is corrupt.
+ * Reads the database of a stopped process without changing a file. Not thread-safe. Blocks on disk
+ * I/O. Methods throw {@link IllegalStateException} if a record is corrupt.
  *
  * @hidden
  */
@@ -79,9 +79,11 @@ public final class DatabaseReader implements AutoCloseable {
   }
 
   /**
-   * Opens the database in a data directory. A shared lock keeps its process from starting until {@link #close}.
+   * Opens the database in a data directory. A shared lock keeps its process from starting until
+   * {@link #close}.
    *
-   * @throws IllegalStateException if a process uses the directory, or if it contains no readable database
+   * @throws IllegalStateException if a process uses the directory, or if it contains no readable
+   *     database
    */
   public static DatabaseReader open(Path dataDirectory) {
     Path directory = dataDirectory.resolve("db");
@@ -215,7 +217,9 @@ public final class DatabaseReader implements AutoCloseable {
         record(group, RaftKeys.SNAPSHOT, SnapshotMetadata::decode));
   }
 
-  /** Returns the entry with an index within the bounds of {@link #state}; empty if it is missing. */
+  /**
+   * Returns the entry with an index within the bounds of {@link #state}; empty if it is missing.
+   */
   public Optional<Entry> entry(GroupId group, long index) {
     byte[] key = RaftKeys.log(group, index);
     Optional<byte[]> sealed;

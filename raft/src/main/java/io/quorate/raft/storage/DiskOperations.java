@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 
 /**
- * The disk operations of a database that are in progress. Their time is added by a watchdog, so an operation reads no
- * clock. Thread-safe.
+ * The disk operations of a database that are in progress. Their time is added by a watchdog, so an
+ * operation reads no clock. Thread-safe.
  */
 final class DiskOperations {
   private final Set<Operation> running = ConcurrentHashMap.newKeySet();

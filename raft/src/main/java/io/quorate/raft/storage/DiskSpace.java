@@ -10,7 +10,6 @@ import java.nio.file.Path;
  *
  * @param capacity total size in bytes
  * @param available bytes that this process can still write
- *
  * @hidden
  */
 @Internal

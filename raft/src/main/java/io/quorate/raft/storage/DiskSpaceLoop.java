@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures the free space of a data directory and manages the ballast file. It must be opened before the process's
- * database and closed after it. Thread-safe; measures on its own thread.
+ * Measures the free space of a data directory and manages the ballast file. It must be opened
+ * before the process's database and closed after it. Thread-safe; measures on its own thread.
  *
  * @hidden
  */
@@ -44,7 +44,10 @@ public final class DiskSpaceLoop implements AutoCloseable {
     this.thread = new TaskScheduler("disk-space");
   }
 
-  /** Measures once. If the space is too small for opening a database, deletes the ballast file immediately. */
+  /**
+   * Measures once. If the space is too small for opening a database, deletes the ballast file
+   * immediately.
+   */
   public static DiskSpaceLoop open(Path directory, SpaceConfig config) {
     DiskSpaceLoop loop = new DiskSpaceLoop(directory, config);
     loop.measure();
@@ -110,8 +113,8 @@ public final class DiskSpaceLoop implements AutoCloseable {
   }
 
   /**
-   * Reports the current state immediately and each change on the loop's thread. The listener must be fast. It replaces
-   * the previous listener.
+   * Reports the current state immediately and each change on the loop's thread. The listener must
+   * be fast. It replaces the previous listener.
    */
   public synchronized void onChange(Consumer<Boolean> next) {
     listener = next;

@@ -3,8 +3,9 @@ package io.quorate.raft.storage;
 /**
  * Whether a disk is stalled. Immutable and pure.
  *
- * <p>A stall begins when an operation exceeds the timeout. It ends when a probe that began after the last such operation
- * has finished in time. So a disk on which every operation is too slow stays stalled between them.
+ * <p>A stall begins when an operation exceeds the timeout. It ends when a probe that began after
+ * the last such operation has finished in time. So a disk on which every operation is too slow
+ * stays stalled between them.
  *
  * @param awaitedProbe number of the probe that ends the stall; 0 if there is no stall
  */

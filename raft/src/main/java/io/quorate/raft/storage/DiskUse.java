@@ -13,13 +13,13 @@ import java.nio.file.Path;
  *
  * @param files size of all its files, including write-ahead logs
  * @param live the part of it that is not waiting for deletion
- *
  * @hidden
  */
 @Internal
 public record DiskUse(long files, long live) {
   /**
-   * Measures the files of the directory. The database reports the sizes of the table files, since there may be many.
+   * Measures the files of the directory. The database reports the sizes of the table files, since
+   * there may be many.
    *
    * @param tables size of all table files
    * @param liveTables size of the table files that still contain data

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the disk of a database hangs, and that it works again. One thread checks the operations in progress and never
- * touches the disk. A second one syncs a small write every second, so that the stall of an idle disk is found too.
- * Thread-safe.
+ * Detects that the disk of a database hangs, and that it works again. One thread checks the
+ * operations in progress and never touches the disk. A second one syncs a small write every second,
+ * so that the stall of an idle disk is found too. Thread-safe.
  *
  * @hidden
  */

@@ -14,8 +14,8 @@ public final class DurableFile {
   private DurableFile() {}
 
   /**
-   * Creates or replaces a file. After a crash it has either the old or the new content. The change is durable when the
-   * method returns.
+   * Creates or replaces a file. After a crash it has either the old or the new content. The change
+   * is durable when the method returns.
    */
   public static void replace(Path file, byte[] content) throws IOException {
     io.quorate.file.DurableFile.replace(file, content);

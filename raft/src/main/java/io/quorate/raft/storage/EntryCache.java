@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the last few entries of one log. jraft drops an entry from memory after it is applied. But for each message,
- * the leader and the follower need the term of the entry before it. Without this cache, each heartbeat would read the
- * database. Under load, each append would read the whole previous entry. Written by the group's log stage, read by any
- * thread.
+ * Caches the last few entries of one log. jraft drops an entry from memory after it is applied. But
+ * for each message, the leader and the follower need the term of the entry before it. Without this
+ * cache, each heartbeat would read the database. Under load, each append would read the whole
+ * previous entry. Written by the group's log stage, read by any thread.
  */
 final class EntryCache {
   private static final int SLOTS = 8;

@@ -8,12 +8,15 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Log entries of one group in the database's family {@code log}. It contains the whole log of a database without
- * segments, and otherwise the entries that were moved out of them. Thread-safe; the order of changes is up to the
- * callers.
+ * Log entries of one group in the database's family {@code log}. It contains the whole log of a
+ * database without segments, and otherwise the entries that were moved out of them. Thread-safe;
+ * the order of changes is up to the callers.
  */
 final class EntryRows {
-  /** Maximum number of entries that are deleted individually. A range tombstone costs readers more than these deletes. */
+  /**
+   * Maximum number of entries that are deleted individually. A range tombstone costs readers more
+   * than these deletes.
+   */
   static final int POINT_DELETES = 128;
 
   private final RaftDatabase database;

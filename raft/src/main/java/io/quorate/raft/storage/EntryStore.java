@@ -11,10 +11,11 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log entries of one group on disk. New entries are appended to the segments if the database has them ({@link
- * RaftDatabase#useSegments}), and to {@link EntryRows} otherwise. Entries that leave the segments are found in the rows,
- * too. All changes are durable when the method returns; a method returns false if the disk has failed. Only one thread
- * at a time may append, truncate and clear; everything else is thread-safe.
+ * The log entries of one group on disk. New entries are appended to the segments if the database
+ * has them ({@link RaftDatabase#useSegments}), and to {@link EntryRows} otherwise. Entries that
+ * leave the segments are found in the rows, too. All changes are durable when the method returns; a
+ * method returns false if the disk has failed. Only one thread at a time may append, truncate and
+ * clear; everything else is thread-safe.
  */
 /*
  * Segments and database become durable separately. So changes that need both are written in an order that leaves a
@@ -44,7 +45,8 @@ final class EntryStore {
   /**
    * The entries that are on disk.
    *
-   * @param first first index, truncated entries included; the first index of the log if there are none before it
+   * @param first first index, truncated entries included; the first index of the log if there are
+   *     none before it
    * @param last last index of the log, or 0 if it is empty
    */
   record Extent(long first, long last) {}
@@ -103,7 +105,10 @@ final class EntryStore {
     }
   }
 
-  /** Returns the position from which on the next entries are written; 0 if the database has no segments. */
+  /**
+   * Returns the position from which on the next entries are written; 0 if the database has no
+   * segments.
+   */
   long end() {
     SegmentStore store = database.segments();
     return store == null ? 0 : store.log().end();
@@ -119,8 +124,8 @@ final class EntryStore {
   /**
    * Appends entries without gaps.
    *
-   * @param state other state of the group, which becomes durable not later than the entries; it must not depend on
-   *     replayable writes
+   * @param state other state of the group, which becomes durable not later than the entries; it
+   *     must not depend on replayable writes
    * @return number of bytes written, or -1 if the disk has failed
    */
   int append(WriteBatchEncoder state, List<LogEntry> entries) {
@@ -144,7 +149,8 @@ final class EntryStore {
   }
 
   /**
-   * Encodes entries for a write that several groups share. Returns null if the database has no segments.
+   * Encodes entries for a write that several groups share. Returns null if the database has no
+   * segments.
    *
    * @param onDurable receives the number of bytes written
    */
@@ -178,7 +184,9 @@ final class EntryStore {
     return size;
   }
 
-  /** Deletes the entries from {@code from} to {@code to}, both inclusive, which are the first ones. */
+  /**
+   * Deletes the entries from {@code from} to {@code to}, both inclusive, which are the first ones.
+   */
   boolean deleteFirst(long from, long to) {
     GroupEntries entries = inSegments;
     if (entries == null) {
@@ -252,7 +260,8 @@ final class EntryStore {
   }
 
   /**
-   * Returns an encoded entry; empty if it does not exist. {@link LogRecord#read} refuses a corrupt one.
+   * Returns an encoded entry; empty if it does not exist. {@link LogRecord#read} refuses a corrupt
+   * one.
    */
   Optional<byte[]> read(long index) {
     GroupEntries entries = inSegments;

@@ -15,12 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges the appends of many threads into few durable writes. It has its own thread. While one write is in progress, the
- * next batch fills, so no timer is needed. An appender that finds the writer idle writes itself, which saves two thread
- * switches.
+ * Merges the appends of many threads into few durable writes. It has its own thread. While one
+ * write is in progress, the next batch fills, so no timer is needed. An appender that finds the
+ * writer idle writes itself, which saves two thread switches.
  *
- * <p>Appenders wait until their records are durable. If too many bytes are queued, they also wait for space in the
- * queue. A disk error is final: all later appends fail, no write is retried, and the owner is told to stop.
+ * <p>Appenders wait until their records are durable. If too many bytes are queued, they also wait
+ * for space in the queue. A disk error is final: all later appends fail, no write is retried, and
+ * the owner is told to stop.
  */
 final class GroupCommitLoop<T> {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCommitLoop.class);
@@ -122,8 +123,8 @@ final class GroupCommitLoop<T> {
   }
 
   /**
-   * Appends the records and returns true when they are durable. Appends of one thread are written in the order of the
-   * calls. Returns false if the disk has failed or the writer is closed.
+   * Appends the records and returns true when they are durable. Appends of one thread are written
+   * in the order of the calls. Returns false if the disk has failed or the writer is closed.
    */
   boolean append(T records) {
     return appendAll(List.of(records));
@@ -249,7 +250,10 @@ final class GroupCommitLoop<T> {
     }
   }
 
-  /** Waits for work and takes up to one batch. Returns false after everything is written and the writer is closed. */
+  /**
+   * Waits for work and takes up to one batch. Returns false after everything is written and the
+   * writer is closed.
+   */
   private boolean take(List<Ticket<T>> round) {
     lock.lock();
     try {

@@ -24,7 +24,10 @@ public final class GroupSeeds {
     this.database = database;
   }
 
-  /** Adds a group's initial state to the caller's batch: the log base, an empty log after it, the term and no vote. */
+  /**
+   * Adds a group's initial state to the caller's batch: the log base, an empty log after it, the
+   * term and no vote.
+   */
   public void seed(WriteBatch batch, GroupSeed seed) {
     GroupId group = seed.group();
     if (seed.index() < 1 || seed.term() < 1) {
@@ -71,16 +74,16 @@ public final class GroupSeeds {
   }
 
   /**
-   * Adds the deletion of a stopped group's log and snapshot metadata to the caller's batch. Term and vote are kept,
-   * since the replica must not vote twice in a term.
+   * Adds the deletion of a stopped group's log and snapshot metadata to the caller's batch. Term
+   * and vote are kept, since the replica must not vote twice in a term.
    */
   public void empty(WriteBatch batch, GroupId group) {
     delete(batch, group, true);
   }
 
   /**
-   * Adds the deletion of a stopped group's log and Raft state to the caller's batch. The caller must add a tombstone if
-   * it needs one.
+   * Adds the deletion of a stopped group's log and Raft state to the caller's batch. The caller
+   * must add a tombstone if it needs one.
    */
   public void delete(WriteBatch batch, GroupId group) {
     delete(batch, group, false);

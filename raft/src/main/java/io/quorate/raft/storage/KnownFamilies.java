@@ -13,8 +13,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Checks the column families of an existing database. The empty family {@code segments} marks a database whose newest
- * log entries are in files beside it. Versions that do not know these files refuse to open the family. Stateless.
+ * Checks the column families of an existing database. The empty family {@code segments} marks a
+ * database whose newest log entries are in files beside it. Versions that do not know these files
+ * refuse to open the family. Stateless.
  */
 final class KnownFamilies {
   private static final String SEGMENTS = "segments";
@@ -48,7 +49,9 @@ final class KnownFamilies {
     return segmented;
   }
 
-  /** Removes the on-demand families that do not exist from those that are opened, and returns them. */
+  /**
+   * Removes the on-demand families that do not exist from those that are opened, and returns them.
+   */
   static Map<String, ColumnFamilyOptions> removeMissing(
       Path directory, List<FamilySpec> callerFamilies, Map<String, ColumnFamilyOptions> specs)
       throws RocksDBException {

@@ -8,8 +8,8 @@ import java.util.Optional;
  * Where the log of a group begins. Stored in family {@code raft}.
  *
  * @param first first index of the log, also if the log is empty
- * @param start position in the segmented log from which on the records of the group belong to this log; 0 if they all
- *     do. Versions before the segmented log neither wrote nor read it
+ * @param start position in the segmented log from which on the records of the group belong to this
+ *     log; 0 if they all do. Versions before the segmented log neither wrote nor read it
  */
 record LogBounds(long first, long start) {
   static Optional<LogBounds> read(RaftDatabase database, GroupId group) {
@@ -17,7 +17,10 @@ record LogBounds(long first, long start) {
     return database.get(database.raftFamily(), key).map(value -> decode(key, value));
   }
 
-  /** Returns whether the log begins here or later even if a crash loses all unflushed replayable writes. */
+  /**
+   * Returns whether the log begins here or later even if a crash loses all unflushed replayable
+   * writes.
+   */
   boolean isRecoverable(RaftDatabase database, GroupId group) {
     byte[] key = RaftKeys.raft(group, RaftKeys.BOUNDS);
     return database

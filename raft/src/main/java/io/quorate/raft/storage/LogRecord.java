@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a log entry inside its {@link RecordFrame}: type (1 byte), term (8), and the data up to the end. For a
- * configuration entry, four lists of replicas precede the data: voters, learners, former voters, former learners. The
- * key contains the index.
+ * Encodes a log entry inside its {@link RecordFrame}: type (1 byte), term (8), and the data up to
+ * the end. For a configuration entry, four lists of replicas precede the data: voters, learners,
+ * former voters, former learners. The key contains the index.
  */
 final class LogRecord {
   private static final int FIXED = 1 + Long.BYTES;

@@ -13,8 +13,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Writes records of the Raft state to the database and makes them durable, with one write and one sync for as many
- * appends of all groups as possible ({@link GroupCommitLoop}). Thread-safe.
+ * Writes records of the Raft state to the database and makes them durable, with one write and one
+ * sync for as many appends of all groups as possible ({@link GroupCommitLoop}). Thread-safe.
  *
  * @hidden
  */
@@ -33,7 +33,8 @@ public final class LogWriter {
   /**
    * The database of the writer.
    *
-   * @param suspendBypass makes replayable writes durable; throws {@link IllegalStateException} if it cannot
+   * @param suspendBypass makes replayable writes durable; throws {@link IllegalStateException} if
+   *     it cannot
    * @param onFailure receives the reason when a write has failed
    * @param segments returns the totals of the appends to the segmented log
    * @param operations receives each write
@@ -73,17 +74,15 @@ public final class LogWriter {
         owner.onFailure());
   }
 
-  /**
-   * @deprecated pass a {@link WriteBatchEncoder}
-   */
+  /** @deprecated pass a {@link WriteBatchEncoder} */
   @Deprecated
   public void append(BatchBytes batch) {
     append((WriteBatchEncoder) batch);
   }
 
   /**
-   * Appends the records and returns when they and all earlier writes are durable. Batches of one thread are written in
-   * the order of the calls.
+   * Appends the records and returns when they and all earlier writes are durable. Batches of one
+   * thread are written in the order of the calls.
    *
    * @throws IllegalStateException if the disk has failed or the database is closed
    */
@@ -93,8 +92,8 @@ public final class LogWriter {
   }
 
   /**
-   * Like {@link #append}, for records that stay correct if a crash loses earlier {@linkplain
-   * RaftDatabase#writeReplayable replayable writes}. Never waits for a flush.
+   * Like {@link #append}, for records that stay correct if a crash loses earlier
+   * {@linkplain RaftDatabase#writeReplayable replayable writes}. Never waits for a flush.
    */
   void appendIndependent(WriteBatchEncoder batch) {
     if (!tryAppendIndependent(batch)) {
@@ -110,7 +109,10 @@ public final class LogWriter {
     return trySuspendBypass() && tryAppendIndependent(batch);
   }
 
-  /** Makes earlier replayable writes durable not later than the next append. Returns false like {@link #tryAppend}. */
+  /**
+   * Makes earlier replayable writes durable not later than the next append. Returns false like
+   * {@link #tryAppend}.
+   */
   boolean trySuspendBypass() {
     try {
       owner.suspendBypass().run();
@@ -120,7 +122,10 @@ public final class LogWriter {
     }
   }
 
-  /** Like {@link #appendIndependent}, but returns false if the disk has failed or the database is closed. */
+  /**
+   * Like {@link #appendIndependent}, but returns false if the disk has failed or the database is
+   * closed.
+   */
   boolean tryAppendIndependent(WriteBatchEncoder batch) {
     return batch.isEmpty() ? commits.failure() == null : commits.append(batch);
   }

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flushes memtables to compressed files, so that RocksDB can delete its write-ahead logs. Stateless.
+ * Flushes memtables to compressed files, so that RocksDB can delete its write-ahead logs.
+ * Stateless.
  *
  * @hidden
  */

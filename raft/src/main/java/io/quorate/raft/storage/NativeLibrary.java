@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads RocksDB's native library. RocksDB's own loader extracts a copy into the temporary directory at each start, and
- * a killed process leaves it there. This class shares one file between all processes, or deletes the copy immediately
- * after loading it. Thread-safe; blocks on disk I/O.
+ * Loads RocksDB's native library. RocksDB's own loader extracts a copy into the temporary directory
+ * at each start, and a killed process leaves it there. This class shares one file between all
+ * processes, or deletes the copy immediately after loading it. Thread-safe; blocks on disk I/O.
  *
  * @hidden
  */
@@ -113,7 +113,10 @@ public final class NativeLibrary {
     RocksDB.loadLibrary(List.of(directory.toAbsolutePath().toString()));
   }
 
-  /** Extracts, loads and deletes the library. On Linux and macOS a loaded library no longer needs its file. */
+  /**
+   * Extracts, loads and deletes the library. On Linux and macOS a loaded library no longer needs
+   * its file.
+   */
   private static void loadOnce(Path parent) throws IOException {
     Path directory = Files.createTempDirectory(parent, "native-");
     Path file = directory.resolve(FILE);
@@ -135,8 +138,8 @@ public final class NativeLibrary {
   }
 
   /**
-   * Extracts this version's library if it does not exist. Safe with concurrent processes: each one writes its own file
-   * and renames it to the common name.
+   * Extracts this version's library if it does not exist. Safe with concurrent processes: each one
+   * writes its own file and renames it to the common name.
    *
    * @return directory of the library
    */

@@ -22,7 +22,6 @@ import org.rocksdb.Status;
 /**
  * A RocksDB that was opened and has lost nothing that was synced.
  *
- *
  * @param segmented whether the newest log entries are in segments
  */
 record OpenedDatabase(
@@ -79,8 +78,8 @@ record OpenedDatabase(
   }
 
   /**
-   * Checks the files before RocksDB changes any, so that a missing one can still be put back. Returns whether the database
-   * has segments.
+   * Checks the files before RocksDB changes any, so that a missing one can still be put back.
+   * Returns whether the database has segments.
    */
   private static boolean checkFiles(
       Path directory, Map<String, ColumnFamilyOptions> specs, Deque<AutoCloseable> opened)
@@ -100,7 +99,9 @@ record OpenedDatabase(
     return segmented;
   }
 
-  /** RocksDB truncates its write-ahead log at the first unreadable record, even if it was synced. */
+  /**
+   * RocksDB truncates its write-ahead log at the first unreadable record, even if it was synced.
+   */
   private static void requireSyncedRecords(Path directory, RocksDB db, long synced) {
     long readable = db.getLatestSequenceNumber();
     if (readable < synced) {

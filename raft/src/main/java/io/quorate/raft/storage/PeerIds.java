@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts replica ids to jraft's peer ids and back. For jraft a store is a host with a logical name, and the replica
- * id is the peer's index. The name contains the cluster id, because jraft has one node registry per process and
- * embedded clusters must not share names.
+ * Converts replica ids to jraft's peer ids and back. For jraft a store is a host with a logical
+ * name, and the replica id is the peer's index. The name contains the cluster id, because jraft has
+ * one node registry per process and embedded clusters must not share names.
  *
  * @hidden
  */

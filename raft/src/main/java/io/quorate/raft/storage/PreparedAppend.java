@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encoded log entries of one group that share a write and a sync with those of other groups. Not thread-safe.
+ * Encoded log entries of one group that share a write and a sync with those of other groups. Not
+ * thread-safe.
  *
  * @hidden
  */

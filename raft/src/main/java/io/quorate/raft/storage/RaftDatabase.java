@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The RocksDB of a store. It has the families {@code default}, {@code log} and {@code raft} and those of the
- * application, one write-ahead log, one cache, and one writer for the Raft log. Thread-safe. The owner must close it
- * after everything that uses it.
+ * The RocksDB of a store. It has the families {@code default}, {@code log} and {@code raft} and
+ * those of the application, one write-ahead log, one cache, and one writer for the Raft log.
+ * Thread-safe. The owner must close it after everything that uses it.
  *
- * <p>Writes become durable in their order, by the write-ahead log or by a flush of all families. After a crash the
- * application's families have the state of a single moment, and every acknowledged append and vote is present. A write
- * error is final.
+ * <p>Writes become durable in their order, by the write-ahead log or by a flush of all families.
+ * After a crash the application's families have the state of a single moment, and every
+ * acknowledged append and vote is present. A write error is final.
  */
 @Api
 public final class RaftDatabase implements AutoCloseable {
@@ -53,8 +53,8 @@ public final class RaftDatabase implements AutoCloseable {
   private volatile @Nullable SegmentStore segments;
 
   /**
-   * Every call into native code that may run concurrently with {@link #close} holds the read lock, so that no call uses
-   * a closed database.
+   * Every call into native code that may run concurrently with {@link #close} holds the read lock,
+   * so that no call uses a closed database.
    */
   private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock();
 
@@ -92,8 +92,8 @@ public final class RaftDatabase implements AutoCloseable {
    *
    * @param directory created if it does not exist; no other process may use it
    * @param callerFamilies families in addition to those of this class
-   * @throws IllegalStateException with the reason in one line: the database is in use, contains unexpected families,
-   *     or has lost data ({@link DataLossException})
+   * @throws IllegalStateException with the reason in one line: the database is in use, contains
+   *     unexpected families, or has lost data ({@link DataLossException})
    */
   public static RaftDatabase open(
       Path directory, List<FamilySpec> callerFamilies, RaftDatabaseConfig config) {
@@ -118,9 +118,9 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Keeps new log entries in files of their own from now on. Their syncs are faster, and entries that are truncated soon
-   * never reach the database. Has no effect if it was called before, also in an earlier process. Afterwards versions
-   * without this method refuse to open the directory.
+   * Keeps new log entries in files of their own from now on. Their syncs are faster, and entries
+   * that are truncated soon never reach the database. Has no effect if it was called before, also
+   * in an earlier process. Afterwards versions without this method refuse to open the directory.
    */
   public synchronized void useSegments() {
     if (segments == null) {
@@ -187,7 +187,10 @@ public final class RaftDatabase implements AutoCloseable {
     return families.byName().containsKey(name);
   }
 
-  /** Creates an {@linkplain FamilySpec#onDemand on-demand} family unless it exists, and returns it. Blocks on disk I/O. */
+  /**
+   * Creates an {@linkplain FamilySpec#onDemand on-demand} family unless it exists, and returns it.
+   * Blocks on disk I/O.
+   */
   public synchronized ColumnFamilyHandle createFamily(String name) {
     run("creating a family failed", () -> families.create(name, opened));
     return family(name);
@@ -222,9 +225,9 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Writes a batch atomically through the write-ahead log, without a sync. Even a crash of this process alone can lose
-   * the write until the next {@link #sync}. May wait for a flush of earlier {@linkplain #writeReplayable replayable
-   * writes}.
+   * Writes a batch atomically through the write-ahead log, without a sync. Even a crash of this
+   * process alone can lose the write until the next {@link #sync}. May wait for a flush of earlier
+   * {@linkplain #writeReplayable replayable writes}.
    *
    * @throws IllegalStateException if the disk has failed
    */
@@ -234,8 +237,9 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Like {@link #write}, for a batch that is written again if a crash loses it, such as the effects of log entries with
-   * their applied index. It bypasses the write-ahead log if {@link RaftDatabaseConfig#walBypassAfterBytes} allows it.
+   * Like {@link #write}, for a batch that is written again if a crash loses it, such as the effects
+   * of log entries with their applied index. It bypasses the write-ahead log if
+   * {@link RaftDatabaseConfig#walBypassAfterBytes} allows it.
    */
   public void writeReplayable(WriteBatch batch) {
     if (!tryWriteUnlogged(batch)) {
@@ -244,7 +248,8 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Writes replayable Raft state. It is durable on return, or with the next flush if it bypasses the write-ahead log.
+   * Writes replayable Raft state. It is durable on return, or with the next flush if it bypasses
+   * the write-ahead log.
    *
    * @throws IllegalStateException if the disk has failed
    */
@@ -286,8 +291,9 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns whether the iterator is positioned on a record. An iterator is invalid both at the end and after a read
-   * error. This method throws after a read error, so that unreadable data is not treated as missing.
+   * Returns whether the iterator is positioned on a record. An iterator is invalid both at the end
+   * and after a read error. This method throws after a read error, so that unreadable data is not
+   * treated as missing.
    */
   boolean isThere(RocksIterator records) {
     if (records.isValid()) {
@@ -302,8 +308,8 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Reports a failed call that the application made through {@link #db}. If a file is corrupt or unreadable, the database
-   * fails as a whole: the file may contain data of any group.
+   * Reports a failed call that the application made through {@link #db}. If a file is corrupt or
+   * unreadable, the database fails as a whole: the file may contain data of any group.
    */
   public void reportFailure(RocksDBException cause) {
     // RocksDB has one code for EIO and for errors that pass, such as a lack of file descriptors.
@@ -314,8 +320,8 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Writes to the disk and syncs. It syncs the files with the synced positions, which a power failure can otherwise set back
-   * by the system's write-back delay.
+   * Writes to the disk and syncs. It syncs the files with the synced positions, which a power
+   * failure can otherwise set back by the system's write-back delay.
    */
   void probe() {
     run("sync failed", () -> {
@@ -335,15 +341,18 @@ public final class RaftDatabase implements AutoCloseable {
     return call("read failed", () -> Optional.ofNullable(db.get(family, key)));
   }
 
-  /** Returns a value of the key that does not come from an unflushed replayable write. It may be outdated. */
+  /**
+   * Returns a value of the key that does not come from an unflushed replayable write. It may be
+   * outdated.
+   */
   Optional<byte[]> getRecoverable(ColumnFamilyHandle family, byte[] key) {
     return call("read failed", () -> Optional.ofNullable(bypass.getRecoverable(family, key)));
   }
 
   /**
-   * Sets the listener that receives the reason once after the disk has failed, immediately if it already has. It is
-   * called on the thread that met the failure, for example the log writer's. The listener must pass the reason on and
-   * must not close the database itself.
+   * Sets the listener that receives the reason once after the disk has failed, immediately if it
+   * already has. It is called on the thread that met the failure, for example the log writer's. The
+   * listener must pass the reason on and must not close the database itself.
    */
   public void onFailure(Consumer<String> listener) {
     onFailure = listener;
@@ -374,8 +383,8 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns one of RocksDB's numeric properties, summed over all families if it exists for each. NaN if the database is
-   * closed or has failed.
+   * Returns one of RocksDB's numeric properties, summed over all families if it exists for each.
+   * NaN if the database is closed or has failed.
    */
   double property(String name) {
     gate.readLock().lock();
@@ -391,7 +400,10 @@ public final class RaftDatabase implements AutoCloseable {
     }
   }
 
-  /** Writes and syncs everything that was submitted, and closes the database. It must have no users left. */
+  /**
+   * Writes and syncs everything that was submitted, and closes the database. It must have no users
+   * left.
+   */
   @Override
   public void close() {
     SegmentStore store = segments;

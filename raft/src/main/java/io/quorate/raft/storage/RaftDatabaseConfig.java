@@ -8,22 +8,25 @@ import java.util.function.Consumer;
 /**
  * Limits of a store's database, for all families together.
  *
- * @param blockCacheBytes cache for blocks, filters and indexes; it also uses the free part of the write buffers
- * @param writeBufferBytes unflushed writes of all families; the oldest buffer is flushed when this is exceeded
- * @param logWriteBufferBytes size of one buffer of family {@code log}; entries that are truncated before a flush never
- *     reach a file
- * @param walBytes maximum size of the write-ahead log; the families with the oldest unflushed data are flushed when
- *     this is exceeded
+ * @param blockCacheBytes cache for blocks, filters and indexes; it also uses the free part of the
+ *     write buffers
+ * @param writeBufferBytes unflushed writes of all families; the oldest buffer is flushed when this
+ *     is exceeded
+ * @param logWriteBufferBytes size of one buffer of family {@code log}; entries that are truncated
+ *     before a flush never reach a file
+ * @param walBytes maximum size of the write-ahead log; the families with the oldest unflushed data
+ *     are flushed when this is exceeded
  * @param backgroundJobs maximum number of concurrent flushes and compactions
  * @param commitBatchBytes maximum size of one synced write
  * @param commitQueueBytes maximum size of the queue for the next write; appenders wait beyond it
  * @param syncLog whether appends are synced; disable it only for tests and temporary clusters
  * @param openFiles maximum number of open table files; {@link #ALL_FILES}: no limit
- * @param walBypassAfterBytes size of the {@linkplain RaftDatabase#writeReplayable replayable writes} that are still
- *     logged after any other write. It limits how often other writes force a flush. With {@link #NO_WAL_BYPASS} all are
- *     logged; otherwise the application must not write or flush through {@link RaftDatabase#db}
- * @param diskStallTimeout time for a write or a sync after which the disk counts as stalled; twice as long for a flush. At
- *     least 1 s
+ * @param walBypassAfterBytes size of the {@linkplain RaftDatabase#writeReplayable replayable
+ *     writes} that are still logged after any other write. It limits how often other writes force a
+ *     flush. With {@link #NO_WAL_BYPASS} all are logged; otherwise the application must not write
+ *     or flush through {@link RaftDatabase#db}
+ * @param diskStallTimeout time for a write or a sync after which the disk counts as stalled; twice
+ *     as long for a flush. At least 1 s
  */
 @Api
 public record RaftDatabaseConfig(

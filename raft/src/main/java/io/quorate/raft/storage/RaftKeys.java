@@ -3,8 +3,8 @@ package io.quorate.raft.storage;
 import io.quorate.raft.GroupId;
 
 /**
- * Keys of the families {@code log} and {@code raft}. They begin with the group id (8 bytes, big-endian), so that each
- * group is one range in each family.
+ * Keys of the families {@code log} and {@code raft}. They begin with the group id (8 bytes,
+ * big-endian), so that each group is one range in each family.
  */
 final class RaftKeys {
   /** Record type of the term and vote. */
@@ -16,7 +16,10 @@ final class RaftKeys {
   /** Record type of the snapshot metadata. */
   static final byte SNAPSHOT = 3;
 
-  /** Record type of the copies of configuration entries, which make a scan of the log at start unnecessary. */
+  /**
+   * Record type of the copies of configuration entries, which make a scan of the log at start
+   * unnecessary.
+   */
   static final byte CONFIGURATION = 4;
 
   static final int GROUP_BYTES = Long.BYTES;

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Frame of every record in the families {@code log} and {@code raft}: format (1 byte), CRC-32C of key and content (4),
- * content. The checksum includes the key, so that a record under a wrong key is also detected.
+ * Frame of every record in the families {@code log} and {@code raft}: format (1 byte), CRC-32C of
+ * key and content (4), content. The checksum includes the key, so that a record under a wrong key
+ * is also detected.
  */
 final class RecordFrame {
   static final int BYTES = 1 + Integer.BYTES;

@@ -13,8 +13,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Checks that the files of a RocksDB exist. RocksDB itself replaces some missing files by empty ones, and notices others
- * only when it reads them. Stateless. Blocks on disk I/O.
+ * Checks that the files of a RocksDB exist. RocksDB itself replaces some missing files by empty
+ * ones, and notices others only when it reads them. Stateless. Blocks on disk I/O.
  */
 final class RocksFiles {
   private static final String CURRENT = "CURRENT";

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the oldest segments of the Raft log. Entries that their groups still need are moved to the database first. Has
- * its own thread. Thread-safe.
+ * Frees the oldest segments of the Raft log. Entries that their groups still need are moved to the
+ * database first. Has its own thread. Thread-safe.
  */
 final class SegmentCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentCleaner.class);
@@ -99,8 +99,8 @@ final class SegmentCleaner implements AutoCloseable {
   }
 
   /**
-   * Delays the writer while there are far too many segments. It does not wait for the cleaning: a group that waits for
-   * the writer may hold the lock that the cleaning needs.
+   * Delays the writer while there are far too many segments. It does not wait for the cleaning: a
+   * group that waits for the writer may hold the lock that the cleaning needs.
    */
   void slowDown() {
     if (!delaying) {

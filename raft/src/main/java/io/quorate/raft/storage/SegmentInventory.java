@@ -14,12 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file beside the directory of the segments that records which of them must exist. A segment is recorded before its first
- * block is acknowledged, and removed from the record before it is released. So a crash can leave more segments than
- * recorded, never fewer. Thread-safe. Blocks on disk I/O.
+ * A file beside the directory of the segments that records which of them must exist. A segment is
+ * recorded before its first block is acknowledged, and removed from the record before it is
+ * released. So a crash can leave more segments than recorded, never fewer. Thread-safe. Blocks on
+ * disk I/O.
  *
- * <p>Format: oldest segment (4 bytes), newest segment (4), CRC-32C of the name of RocksDB's manifest (4), CRC-32C of these
- * (4). It is updated in place, within one sector.
+ * <p>Format: oldest segment (4 bytes), newest segment (4), CRC-32C of the name of RocksDB's
+ * manifest (4), CRC-32C of these (4). It is updated in place, within one sector.
  */
 final class SegmentInventory implements AutoCloseable {
   static final String FILE = "raft-log.inventory";

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The segmented log of a database with its writer and its cleaner. It contains the newest log entries of all groups.
- * The cleaner moves entries that are still needed when a segment is to be reused to {@link EntryRows}. Thread-safe.
+ * The segmented log of a database with its writer and its cleaner. It contains the newest log
+ * entries of all groups. The cleaner moves entries that are still needed when a segment is to be
+ * reused to {@link EntryRows}. Thread-safe.
  */
 final class SegmentStore implements AutoCloseable {
   static final String DIRECTORY = "raft-log";
@@ -107,8 +108,9 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /**
-   * An entry is needed until its data are flushed. So the segments are as large as the write buffers, if the disk permits. Otherwise the
-   * cleaner would move entries that the next flush makes unnecessary, which writes each of them twice more.
+   * An entry is needed until its data are flushed. So the segments are as large as the write
+   * buffers, if the disk permits. Otherwise the cleaner would move entries that the next flush
+   * makes unnecessary, which writes each of them twice more.
    */
   static SegmentedLog.Config sizes(RaftDatabaseConfig config, long diskBytes) {
     long least = SpaceLimits.logBytes(config.walBytes() / 2, diskBytes);
@@ -119,7 +121,10 @@ final class SegmentStore implements AutoCloseable {
     return new SegmentedLog.Config(segmentBytes, segments, config.syncLog());
   }
 
-  /** Deletes entries that were replaced by later ones or truncated before the last process could delete them. */
+  /**
+   * Deletes entries that were replaced by later ones or truncated before the last process could
+   * delete them.
+   */
   private static void deleteOutdatedRows(RaftDatabase database, SegmentedLog log) {
     WriteBatchEncoder batch = new WriteBatchEncoder(256);
     log.lowestAtStart().forEach((group, lowest) -> {
@@ -148,9 +153,7 @@ final class SegmentStore implements AutoCloseable {
     return appends.appendAll(batches);
   }
 
-  /**
-   * Returns an encoded entry; empty if it is in no segment. See {@link SegmentedLog#read}.
-   */
+  /** Returns an encoded entry; empty if it is in no segment. See {@link SegmentedLog#read}. */
   Optional<byte[]> read(GroupEntries entries, long index) {
     try {
       return log.read(entries, index);
@@ -161,8 +164,9 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /**
-   * Replaces all present segments after a corrupt entry was found. A start refuses a corrupt block even if none of its
-   * entries is needed any more, and there may be others that were not read. Does not block.
+   * Replaces all present segments after a corrupt entry was found. A start refuses a corrupt block
+   * even if none of its entries is needed any more, and there may be others that were not read.
+   * Does not block.
    */
   void replaceSegments(long corruptPosition) {
     if (log.retireSegments(corruptPosition)) {

@@ -21,11 +21,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the shared log that belongs to one group. Only the group's log stage changes it; any thread may read it.
- * All changes except {@link #truncatePrefix} are durable when the method returns.
+ * The part of the shared log that belongs to one group. Only the group's log stage changes it; any
+ * thread may read it. All changes except {@link #truncatePrefix} are durable when the method
+ * returns.
  *
- * <p>The first index is stored. Family {@code raft} contains copies of the configuration entries, so that a start does
- * not read the log. {@link EntryStore} contains the entries.
+ * <p>The first index is stored. Family {@code raft} contains copies of the configuration entries,
+ * so that a start does not read the log. {@link EntryStore} contains the entries.
  *
  * @hidden
  */
@@ -50,12 +51,17 @@ public final class SharedLogStorage implements LogStorage {
   /** Index of the last entry, or 0 if there is none. */
   private volatile long last;
 
-  /** Index of the first record on disk. Records before {@link #first} are truncated, and are deleted a little later. */
+  /**
+   * Index of the first record on disk. Records before {@link #first} are truncated, and are deleted
+   * a little later.
+   */
   private volatile long firstRecord = 1;
 
   private volatile long truncatedNanos;
 
-  /** Truncated records before this index are deleted next, some time after {@link #deletedNanos}. */
+  /**
+   * Truncated records before this index are deleted next, some time after {@link #deletedNanos}.
+   */
   @GuardedBy("recordsLock")
   private long deletedBefore;
 
@@ -69,15 +75,21 @@ public final class SharedLogStorage implements LogStorage {
   private volatile long start;
 
   /**
-   * Whether this process has made the stored bounds durable. They may come from an unsynced write, and entries in
-   * segments would be lost without them.
+   * Whether this process has made the stored bounds durable. They may come from an unsynced write,
+   * and entries in segments would be lost without them.
    */
   private boolean boundsSynced;
 
-  /** Number of entries at the end of the log that are durable before their call of {@link #appendEntries}. */
+  /**
+   * Number of entries at the end of the log that are durable before their call of
+   * {@link #appendEntries}.
+   */
   private int writtenAhead;
 
-  /** The entry that {@link #reset} must provide at the first index until the first append. Never stored. */
+  /**
+   * The entry that {@link #reset} must provide at the first index until the first append. Never
+   * stored.
+   */
   private volatile @Nullable LogEntry placeholder;
 
   public SharedLogStorage(RaftDatabase database, GroupId group, PeerIds peers) {
@@ -89,14 +101,16 @@ public final class SharedLogStorage implements LogStorage {
   }
 
   /**
-   * Sets the listener that receives a one-line message about a corrupt record. The read that finds the record also
-   * throws. Must be called before init.
+   * Sets the listener that receives a one-line message about a corrupt record. The read that finds
+   * the record also throws. Must be called before init.
    */
   public void onDamage(Consumer<String> listener) {
     onCorruption = listener;
   }
 
-  /** Sets what runs on the reading thread before a read throws, for whatever reason. Before init. */
+  /**
+   * Sets what runs on the reading thread before a read throws, for whatever reason. Before init.
+   */
   public void onFailedRead(Runnable listener) {
     onFailedRead = listener;
   }
@@ -134,7 +148,10 @@ public final class SharedLogStorage implements LogStorage {
     return placeholder == null ? last : first;
   }
 
-  /** Returns the number of bytes appended since the start, including the overhead of records. Thread-safe. */
+  /**
+   * Returns the number of bytes appended since the start, including the overhead of records.
+   * Thread-safe.
+   */
   public long appendedBytes() {
     return appendedBytes.get();
   }
@@ -177,8 +194,9 @@ public final class SharedLogStorage implements LogStorage {
   }
 
   /**
-   * Prepares the write of the entries that {@link #appendEntries} receives next. If the write is made, that method
-   * returns immediately for them. Returns null if the entries need a write to the database.
+   * Prepares the write of the entries that {@link #appendEntries} receives next. If the write is
+   * made, that method returns immediately for them. Returns null if the entries need a write to the
+   * database.
    *
    * @param maxBytes larger appends are not prepared
    */
@@ -270,9 +288,10 @@ public final class SharedLogStorage implements LogStorage {
   }
 
   /**
-   * Truncates the log. The records stay readable until {@link #deleteCutRecords}. jraft checks an index before it reads
-   * the entry. So a slow reader may still request a truncated record, and jraft treats a missing record as corruption.
-   * A crash may undo the truncation together with the applied data that allowed it.
+   * Truncates the log. The records stay readable until {@link #deleteCutRecords}. jraft checks an
+   * index before it reads the entry. So a slow reader may still request a truncated record, and
+   * jraft treats a missing record as corruption. A crash may undo the truncation together with the
+   * applied data that allowed it.
    */
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
@@ -356,11 +375,11 @@ public final class SharedLogStorage implements LogStorage {
   }
 
   /**
-   * Deletes the whole log, so that it begins at this index. jraft's own storage keeps an entry there and invents one
-   * with term 0 if it has none. Here this entry exists only in memory, until the first append or the end of the
-   * process. After a restart it would count as the last log entry, although the log reaches up to the installed
-   * snapshot. Its term would allow this replica to vote for a candidate that lacks committed entries (Raft paper,
-   * 5.4.1).
+   * Deletes the whole log, so that it begins at this index. jraft's own storage keeps an entry
+   * there and invents one with term 0 if it has none. Here this entry exists only in memory, until
+   * the first append or the end of the process. After a restart it would count as the last log
+   * entry, although the log reaches up to the installed snapshot. Its term would allow this replica
+   * to vote for a candidate that lacks committed entries (Raft paper, 5.4.1).
    */
   @Override
   public boolean reset(long nextLogIndex) {
@@ -411,7 +430,10 @@ public final class SharedLogStorage implements LogStorage {
     }
   }
 
-  /** Returns an entry that was truncated after its reader had checked the bounds; null if it is already deleted. */
+  /**
+   * Returns an entry that was truncated after its reader had checked the bounds; null if it is
+   * already deleted.
+   */
   private @Nullable LogEntry readTruncated(long index) {
     return index < firstRecord ? null : stored(index).orElse(null);
   }

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Term and vote of one group in family {@code raft}. The group's node calls it under its lock; {@link #promisedTerm}
- * and {@link #isSettledIn} are thread-safe. Changes are durable when the method returns. A disk error throws {@link
- * IllegalStateException}, so that this replica never sends a vote that it could forget.
+ * Term and vote of one group in family {@code raft}. The group's node calls it under its lock;
+ * {@link #promisedTerm} and {@link #isSettledIn} are thread-safe. Changes are durable when the
+ * method returns. A disk error throws {@link IllegalStateException}, so that this replica never
+ * sends a vote that it could forget.
  *
  * @hidden
  */
@@ -49,9 +50,9 @@ public final class SharedMetaStorage implements RaftMetaStorage {
   public void shutdown() {}
 
   /**
-   * Returns the highest term in which this replica may have voted. The value increases before the term is durable, and
-   * therefore before any other replica learns of it. So if this method returns T, votes for later terms are sent only
-   * afterwards.
+   * Returns the highest term in which this replica may have voted. The value increases before the
+   * term is durable, and therefore before any other replica learns of it. So if this method returns
+   * T, votes for later terms are sent only afterwards.
    */
   public long promisedTerm() {
     return highestVoteTerm.get();
@@ -63,7 +64,8 @@ public final class SharedMetaStorage implements RaftMetaStorage {
   }
 
   /**
-   * Returns whether this replica has voted in its current term, or a change that may be a vote waits for the disk.
+   * Returns whether this replica has voted in its current term, or a change that may be a vote
+   * waits for the disk.
    *
    * @deprecated has no use in Quorate, and no replacement
    */

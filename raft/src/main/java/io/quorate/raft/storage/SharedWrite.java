@@ -3,8 +3,8 @@ package io.quorate.raft.storage;
 import io.quorate.api.Internal;
 
 /**
- * The records of one state machine in a write that several groups share. The same thread calls {@link #tryBegin} and
- * {@link #end}. A write that has not begun may be dropped.
+ * The records of one state machine in a write that several groups share. The same thread calls
+ * {@link #tryBegin} and {@link #end}. A write that has not begun may be dropped.
  *
  * @hidden
  */
@@ -18,7 +18,10 @@ public interface SharedWrite {
     return records().length();
   }
 
-  /** Called before the write. Returns false to stay out of it. Must not block: other groups have already begun. */
+  /**
+   * Called before the write. Returns false to stay out of it. Must not block: other groups have
+   * already begun.
+   */
   boolean tryBegin();
 
   /**

@@ -15,7 +15,6 @@ import java.util.Optional;
  * @param term term of that entry
  * @param membership membership at that entry
  * @param previous the outgoing membership if a change was in progress at that entry
- *
  * @hidden
  */
 @Internal

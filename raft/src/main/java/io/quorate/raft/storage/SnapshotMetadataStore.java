@@ -27,7 +27,10 @@ public final class SnapshotMetadataStore {
         .map(value -> SnapshotMetadata.decode(key, value));
   }
 
-  /** Adds the metadata to the caller's batch, so that it becomes durable together with the state it describes. */
+  /**
+   * Adds the metadata to the caller's batch, so that it becomes durable together with the state it
+   * describes.
+   */
   public void put(WriteBatch batch, GroupId group, SnapshotMetadata snapshot) {
     byte[] key = RaftKeys.raft(group, RaftKeys.SNAPSHOT);
     try {
@@ -43,8 +46,8 @@ public final class SnapshotMetadataStore {
   }
 
   /**
-   * Writes the metadata of a log truncation without waiting for a flush. A crash may lose it, and loses it in any case
-   * if it loses an earlier write.
+   * Writes the metadata of a log truncation without waiting for a flush. A crash may lose it, and
+   * loses it in any case if it loses an earlier write.
    */
   public void saveReplayable(GroupId group, SnapshotMetadata snapshot) {
     database.saveReplayable(encode(group, snapshot));

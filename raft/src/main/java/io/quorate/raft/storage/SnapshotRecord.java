@@ -6,7 +6,6 @@ import java.util.Optional;
 
 /**
  * @deprecated use {@link SnapshotMetadata}
- *
  * @hidden
  */
 @Internal

@@ -7,7 +7,6 @@ import org.rocksdb.WriteBatch;
 
 /**
  * @deprecated use {@link SnapshotMetadataStore}
- *
  * @hidden
  */
 @Internal

@@ -9,15 +9,16 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Stores the whole state of small state machines together with their {@link SnapshotMetadata}, in pieces in family
- * {@code raft}. Only one thread at a time may use it for the same group.
+ * Stores the whole state of small state machines together with their {@link SnapshotMetadata}, in
+ * pieces in family {@code raft}. Only one thread at a time may use it for the same group.
  *
  * @hidden
  */
 @Internal
 public final class SnapshotStates {
   /**
-   * Sorts before the record types of {@link RaftKeys}, because the last of these is read up to the end of the group.
+   * Sorts before the record types of {@link RaftKeys}, because the last of these is read up to the
+   * end of the group.
    */
   private static final byte STATE = 0;
 
@@ -29,9 +30,7 @@ public final class SnapshotStates {
     this.database = database;
   }
 
-  /**
-   * @deprecated pass {@link SnapshotMetadata}
-   */
+  /** @deprecated pass {@link SnapshotMetadata} */
   @Deprecated
   public void save(GroupId group, SnapshotRecord snapshot, byte[] state) {
     save(group, snapshot.metadata(), state);
@@ -54,7 +53,10 @@ public final class SnapshotStates {
     database.logWriter().append(batch);
   }
 
-  /** Returns the last saved state. Empty if there is none: a seeded group then has its initial state. */
+  /**
+   * Returns the last saved state. Empty if there is none: a seeded group then has its initial
+   * state.
+   */
   public Optional<byte[]> read(GroupId group) {
     ByteBuffer state = ByteBuffer.allocate(0);
     boolean any = false;

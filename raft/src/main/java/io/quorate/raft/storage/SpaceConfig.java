@@ -7,9 +7,9 @@ import java.util.OptionalLong;
  * Settings for the free disk space that a process keeps.
  *
  * @param reserve in bytes; empty: {@link SpaceLimits#defaultReserve}
- * @param ballast whether a file occupies a part of the reserve and is deleted when the disk is nearly full
+ * @param ballast whether a file occupies a part of the reserve and is deleted when the disk is
+ *     nearly full
  * @param reader measures the disk
- *
  * @hidden
  */
 @Internal
@@ -21,7 +21,10 @@ public record SpaceConfig(OptionalLong reserve, boolean ballast, DiskSpace.Reade
     }
   }
 
-  /** Returns settings without a ballast file, for temporary clusters in one process that share a disk. */
+  /**
+   * Returns settings without a ballast file, for temporary clusters in one process that share a
+   * disk.
+   */
   public static SpaceConfig defaults() {
     return new SpaceConfig(OptionalLong.empty(), false, DiskSpace::of);
   }

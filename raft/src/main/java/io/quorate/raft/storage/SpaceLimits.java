@@ -7,7 +7,6 @@ import io.quorate.api.Internal;
  *
  * @param reserve users' writes are refused if less space is free
  * @param ballast size of the file that is deleted when the disk is nearly full
- *
  * @hidden
  */
 @Internal
@@ -40,8 +39,8 @@ public record SpaceLimits(long reserve, long ballast) {
   }
 
   /**
-   * Returns the free space at which writes are accepted again. It is a quarter above the reserve, so that the state
-   * does not change back and forth.
+   * Returns the free space at which writes are accepted again. It is a quarter above the reserve,
+   * so that the state does not change back and forth.
    */
   public long resumeAt() {
     return reserve + reserve / 4;
@@ -61,7 +60,10 @@ public record SpaceLimits(long reserve, long ballast) {
     return available < ballast;
   }
 
-  /** Returns whether this many bytes can be added to the ballast file without coming close to the reserve. */
+  /**
+   * Returns whether this many bytes can be added to the ballast file without coming close to the
+   * reserve.
+   */
   boolean canAddBallast(long available, long missing) {
     return missing > 0 && available - missing >= resumeAt();
   }

@@ -10,13 +10,14 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A file next to the database with the last synced sequence number. All records up to it must stay readable. Owned by
- * {@link RaftDatabase}. Thread-safe; a write is one system call.
+ * A file next to the database with the last synced sequence number. All records up to it must stay
+ * readable. Owned by {@link RaftDatabase}. Thread-safe; a write is one system call.
  *
- * <p>RocksDB cannot distinguish a record that is incomplete after a crash from one that was corrupted later. It
- * truncates its write-ahead log at both. Acknowledged records after a corrupt one would be lost silently. This file
- * reveals such a loss. It is written after each sync and synced only once a second. After a power failure it may contain
- * an older number, which is still correct.
+ * <p>RocksDB cannot distinguish a record that is incomplete after a crash from one that was
+ * corrupted later. It truncates its write-ahead log at both. Acknowledged records after a corrupt
+ * one would be lost silently. This file reveals such a loss. It is written after each sync and
+ * synced only once a second. After a power failure it may contain an older number, which is still
+ * correct.
  */
 final class SyncedSequenceFile implements AutoCloseable {
   static final String FILE = "durable.note";

@@ -15,8 +15,9 @@ import org.rocksdb.WriteOptions;
 /**
  * Keeps replayable writes out of RocksDB's write-ahead log. Thread-safe.
  *
- * <p>Such writes become durable with the next flush, which is atomic over all families. A logged write can become
- * durable before them. If it may depend on them, its writer must call {@link #suspend} first.
+ * <p>Such writes become durable with the next flush, which is atomic over all families. A logged
+ * write can become durable before them. If it may depend on them, its writer must call
+ * {@link #suspend} first.
  */
 final class WalBypass implements AutoCloseable {
   private final RocksDB db;
@@ -61,8 +62,8 @@ final class WalBypass implements AutoCloseable {
   }
 
   /**
-   * Writes a replayable batch without the log. Returns false if the bypass is suspended: all earlier writes are then
-   * flushed or logged, and the caller must log the batch.
+   * Writes a replayable batch without the log. Returns false if the bypass is suspended: all
+   * earlier writes are then flushed or logged, and the caller must log the batch.
    */
   boolean tryWriteUnlogged(WriteBatch batch) throws RocksDBException {
     long bytes = batch.getDataSize();
@@ -83,8 +84,8 @@ final class WalBypass implements AutoCloseable {
   }
 
   /**
-   * Makes all earlier unlogged writes durable, and has the next writes logged, so that a series of calls flushes only
-   * once. Blocks on disk I/O if the bypass is active.
+   * Makes all earlier unlogged writes durable, and has the next writes logged, so that a series of
+   * calls flushes only once. Blocks on disk I/O if the bypass is active.
    */
   void suspend() throws RocksDBException {
     suspending.lock();
@@ -116,7 +117,10 @@ final class WalBypass implements AutoCloseable {
     families.flush(/* wait= */ true);
   }
 
-  /** Returns the newest value of the key if all writes are logged or flushed, otherwise the newest flushed one. */
+  /**
+   * Returns the newest value of the key if all writes are logged or flushed, otherwise the newest
+   * flushed one.
+   */
   byte @Nullable [] getRecoverable(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
     byte[] newest = db.get(family, key);
     if (!active) {

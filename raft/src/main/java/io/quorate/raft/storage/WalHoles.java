@@ -9,11 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes RocksDB end the replay of its write-ahead log at the first hole. Stateless. Blocks on disk I/O.
+ * Makes RocksDB end the replay of its write-ahead log at the first hole. Stateless. Blocks on disk
+ * I/O.
  *
- * <p>Unsynced pages reach the disk in any order, so a power failure can leave zeros before later records. RocksDB takes
- * zeros in place of a record for padding and continues at the next block. An applied index would then be recovered without
- * the data before it.
+ * <p>Unsynced pages reach the disk in any order, so a power failure can leave zeros before later
+ * records. RocksDB takes zeros in place of a record for padding and continues at the next block. An
+ * applied index would then be recovered without the data before it.
  */
 final class WalHoles {
   private static final Logger LOG = LoggerFactory.getLogger(WalHoles.class);
@@ -28,9 +29,9 @@ final class WalHoles {
   private WalHoles() {}
 
   /**
-   * Truncates the file one byte after the beginning of its first hole. RocksDB reports the incomplete header as a torn
-   * record and also skips later files. After a clean end it would continue with them. The file of a running database has no
-   * hole.
+   * Truncates the file one byte after the beginning of its first hole. RocksDB reports the
+   * incomplete header as a torn record and also skips later files. After a clean end it would
+   * continue with them. The file of a running database has no hole.
    */
   static void truncateAtFirst(Path file) throws IOException {
     long hole = find(file);
@@ -63,7 +64,10 @@ final class WalHoles {
     }
   }
 
-  /** Checksums are left to RocksDB: it stops at a corrupt record, so it does not matter what is found behind one. */
+  /**
+   * Checksums are left to RocksDB: it stops at a corrupt record, so it does not matter what is
+   * found behind one.
+   */
   private static int findInBlock(byte[] block, int length) {
     int at = 0;
     while (at + HEADER <= length) {

@@ -5,12 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes records in the format of RocksDB's write batch and write-ahead log (RocksDB, db/write_batch.cc). So appenders
- * encode in parallel, and the writer calls native code once per write and not once per record. Not thread-safe.
+ * Encodes records in the format of RocksDB's write batch and write-ahead log (RocksDB,
+ * db/write_batch.cc). So appenders encode in parallel, and the writer calls native code once per
+ * write and not once per record. Not thread-safe.
  *
- * <p>Format of a batch: sequence number (8 bytes, set by RocksDB), number of records (4, little-endian), records.
- * Format of a record: tag, family (varint), key and, except for deletes, value. Key and value are preceded by their
- * lengths (varint).
+ * <p>Format of a batch: sequence number (8 bytes, set by RocksDB), number of records (4,
+ * little-endian), records. Format of a record: tag, family (varint), key and, except for deletes,
+ * value. Key and value are preceded by their lengths (varint).
  *
  * @hidden
  */
@@ -52,8 +53,8 @@ public sealed class WriteBatchEncoder permits BatchBytes {
   }
 
   /**
-   * Starts a put. Returns the position in {@link #array} at which the caller must write exactly {@code valueLength}
-   * bytes.
+   * Starts a put. Returns the position in {@link #array} at which the caller must write exactly
+   * {@code valueLength} bytes.
    */
   int beginPut(int family, byte[] key, int valueLength) {
     begin(PUT, family, key.length + valueLength + VARINT_MAX);
@@ -87,7 +88,10 @@ public sealed class WriteBatchEncoder permits BatchBytes {
     System.arraycopy(bytes, 0, target, at, length);
   }
 
-  /** Returns a complete batch, for the constructor of {@link org.rocksdb.WriteBatch} that takes bytes. */
+  /**
+   * Returns a complete batch, for the constructor of {@link org.rocksdb.WriteBatch} that takes
+   * bytes.
+   */
   public byte[] toBatch() {
     return toBatch(List.of(this));
   }

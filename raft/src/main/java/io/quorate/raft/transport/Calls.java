@@ -12,12 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tracks the requests to one store that have no response yet. Thread-safe. It never completes a request itself. */
+/**
+ * Tracks the requests to one store that have no response yet. Thread-safe. It never completes a
+ * request itself.
+ */
 final class Calls {
   /**
    * A pending request. The responses of one group are handled in order.
    *
-   * @param caughtUp whether the request brings its receiver up to date, so that no older entries are read after a success
+   * @param caughtUp whether the request brings its receiver up to date, so that no older entries
+   *     are read after a success
    */
   record Call(long group, InvokeCallback callback, long deadlineNanos, boolean caughtUp) {}
 

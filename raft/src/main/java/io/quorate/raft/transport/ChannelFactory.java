@@ -4,8 +4,8 @@ import io.grpc.ManagedChannel;
 import io.quorate.api.Api;
 
 /**
- * Opens connections to other stores with the application's settings, such as TLS and keepalive. The transport closes
- * them.
+ * Opens connections to other stores with the application's settings, such as TLS and keepalive. The
+ * transport closes them.
  */
 @Api
 public interface ChannelFactory {

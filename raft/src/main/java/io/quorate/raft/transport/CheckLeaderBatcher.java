@@ -18,14 +18,18 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Batches the ReadIndex requests to one store. At most one message is pending; groups that send a request meanwhile
- * share the next one. The size is bounded by the number of groups, since a newer request of a group replaces the older
- * one. It also measures the round-trip time, by empty requests while there are no others. Thread-safe.
+ * Batches the ReadIndex requests to one store. At most one message is pending; groups that send a
+ * request meanwhile share the next one. The size is bounded by the number of groups, since a newer
+ * request of a group replaces the older one. It also measures the round-trip time, by empty
+ * requests while there are no others. Thread-safe.
  */
 final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   private record PendingCheck(GroupTerm request, Consumer<Boolean> onResponse) {}
 
-  /** Time beyond two round trips after which an answer is late. The store itself needs less than a millisecond. */
+  /**
+   * Time beyond two round trips after which an answer is late. The store itself needs less than a
+   * millisecond.
+   */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long MEASURE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -83,7 +87,9 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
     return roundTrip.nanos();
   }
 
-  /** Lets the next frame measure the round-trip time, if it is time for that. Returns whether it is. */
+  /**
+   * Lets the next frame measure the round-trip time, if it is time for that. Returns whether it is.
+   */
   boolean measureIfDue(long nowNanos) {
     if (nowNanos - lastSampleNanos < MEASURE_EVERY_NANOS) {
       return false;

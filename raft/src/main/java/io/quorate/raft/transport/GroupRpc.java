@@ -36,12 +36,15 @@ public interface GroupRpc {
 
   long group();
 
-  /** Returns the executor for vote responses. A pre-vote response can start an election, which blocks on disk I/O. */
+  /**
+   * Returns the executor for vote responses. A pre-vote response can start an election, which
+   * blocks on disk I/O.
+   */
   Executor elections();
 
   /**
-   * Returns whether the group has failed on this store. Then it sends nothing more, so that its followers elect another
-   * leader.
+   * Returns whether the group has failed on this store. Then it sends nothing more, so that its
+   * followers elect another leader.
    */
   default boolean isSilent() {
     return false;

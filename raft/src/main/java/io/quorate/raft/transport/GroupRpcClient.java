@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends jraft's requests of one group through the shared transport. Thread-safe. Callbacks never run on the caller's
- * thread, because jraft calls this class while it holds locks.
+ * Sends jraft's requests of one group through the shared transport. Thread-safe. Callbacks never
+ * run on the caller's thread, because jraft calls this class while it holds locks.
  */
 final class GroupRpcClient implements RpcClient {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRpcClient.class);

@@ -9,9 +9,7 @@ import java.util.Optional;
 final class Handshake {
   private Handshake() {}
 
-  /**
-   * @param incarnation incarnation of that store; 0 if unknown
-   */
+  /** @param incarnation incarnation of that store; 0 if unknown */
   static RaftFrame to(long store, long incarnation, StoreIdentity self) {
     return RaftFrame.newBuilder()
         .setEnvelope(Envelope.newBuilder()
@@ -26,9 +24,9 @@ final class Handshake {
   }
 
   /**
-   * Returns why the stream must be rejected; empty if it is valid. A store id belongs permanently to one data
-   * directory. A store with the same id and another incarnation is a copy or has a wiped disk. It does not know the
-   * votes and entries of the original store.
+   * Returns why the stream must be rejected; empty if it is valid. A store id belongs permanently
+   * to one data directory. A store with the same id and another incarnation is a copy or has a
+   * wiped disk. It does not know the votes and entries of the original store.
    *
    * @param expectedStore 0 if every store may connect
    * @param others known incarnations of the other stores

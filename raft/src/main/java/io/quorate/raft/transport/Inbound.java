@@ -13,8 +13,8 @@ import io.quorate.proto.WakeUp;
 import java.util.List;
 
 /**
- * Receives messages from other stores. Called on the streams' threads in the order of each stream. Implementations must
- * not block and must be fast.
+ * Receives messages from other stores. Called on the streams' threads in the order of each stream.
+ * Implementations must not block and must be fast.
  *
  * @hidden
  */
@@ -27,8 +27,8 @@ public interface Inbound {
   void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
 
   /**
-   * Returns whether this store cannot confirm the leader of that term: the replica knows a later term, or does not
-   * exist here.
+   * Returns whether this store cannot confirm the leader of that term: the replica knows a later
+   * term, or does not exist here.
    */
   boolean refuses(GroupTerm request);
 
@@ -38,7 +38,9 @@ public interface Inbound {
   /** Receives an application message from the other store. It belongs to no group. */
   default void word(long fromStore, ByteString message) {}
 
-  /** Sends a snapshot to another store. The implementation must do this on a thread that may block. */
+  /**
+   * Sends a snapshot to another store. The implementation must do this on a thread that may block.
+   */
   default void snapshot(SnapshotFetch request, SnapshotOutput out) {
     out.refuse("snapshots are not supported");
   }
@@ -60,7 +62,10 @@ public interface Inbound {
   /** A connection attempt to the store has just failed. */
   void unreachable(long store);
 
-  /** Sends responses on the stream of the request. They are dropped silently if that stream has ended. */
+  /**
+   * Sends responses on the stream of the request. They are dropped silently if that stream has
+   * ended.
+   */
   interface Answers {
     void answer(long callId, Message response);
 

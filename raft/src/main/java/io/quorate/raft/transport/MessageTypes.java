@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The fixed table of jraft messages in {@code RaftMessage}. The position in the table is the type number in the
- * protocol.
+ * The fixed table of jraft messages in {@code RaftMessage}. The position in the table is the type
+ * number in the protocol.
  *
  * @hidden
  */
@@ -65,7 +65,10 @@ public final class MessageTypes {
     return number == PIECE;
   }
 
-  /** Returns whether the type is an AppendEntries request. These are frequent, and their order matters. */
+  /**
+   * Returns whether the type is an AppendEntries request. These are frequent, and their order
+   * matters.
+   */
   public static boolean isAppend(int number) {
     return number == APPEND;
   }

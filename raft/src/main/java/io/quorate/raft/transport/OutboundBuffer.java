@@ -22,9 +22,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the outgoing messages of one direction of a stream. Any thread may add messages. The connection's event loop
- * sends them, since it must be woken for a frame anyway. A frame contains everything that was queued while the previous
- * one was written, so the batch size follows the back pressure. Thread-safe.
+ * Queues the outgoing messages of one direction of a stream. Any thread may add messages. The
+ * connection's event loop sends them, since it must be woken for a frame anyway. A frame contains
+ * everything that was queued while the previous one was written, so the batch size follows the back
+ * pressure. Thread-safe.
  */
 final class OutboundBuffer {
   /** The stream that sends the frames. Called by one thread at a time. */
@@ -221,8 +222,8 @@ final class OutboundBuffer {
   }
 
   /**
-   * Sends everything that is queued, including messages of the {@link FrameContributor}, as soon as the stream is
-   * ready.
+   * Sends everything that is queued, including messages of the {@link FrameContributor}, as soon as
+   * the stream is ready.
    */
   void flush() {
     lock.lock();
@@ -271,7 +272,10 @@ final class OutboundBuffer {
     }
   }
 
-  /** Starts a drain if one is needed. Runs at the end of a batch, so that the batch's messages share a frame. */
+  /**
+   * Starts a drain if one is needed. Runs at the end of a batch, so that the batch's messages share
+   * a frame.
+   */
   private void start() {
     Executor wanted;
     lock.lock();

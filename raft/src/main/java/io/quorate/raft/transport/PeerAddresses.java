@@ -4,16 +4,20 @@ import io.quorate.api.Api;
 import java.util.Optional;
 
 /**
- * Provides the addresses and incarnations of other stores. It is called for every connection, because addresses can
- * change.
+ * Provides the addresses and incarnations of other stores. It is called for every connection,
+ * because addresses can change.
  */
 @Api
 public interface PeerAddresses {
-  /** Returns the store's {@code host:port}; empty if unknown. Must be thread-safe and must not block. */
+  /**
+   * Returns the store's {@code host:port}; empty if unknown. Must be thread-safe and must not
+   * block.
+   */
   Optional<String> address(long storeId);
 
   /**
-   * Returns the registered incarnation of the store; 0 if unknown or not used. Must be thread-safe and must not block.
+   * Returns the registered incarnation of the store; 0 if unknown or not used. Must be thread-safe
+   * and must not block.
    */
   default long incarnation(long storeId) {
     return 0;

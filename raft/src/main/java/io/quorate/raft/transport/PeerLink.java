@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this store's requests to one other store: calls, heartbeats and ReadIndex requests. Thread-safe. Responses are
- * handled in order for each group: on the connection's event loop if they cannot block, otherwise on shared threads.
+ * Sends this store's requests to one other store: calls, heartbeats and ReadIndex requests.
+ * Thread-safe. Responses are handled in order for each group: on the connection's event loop if
+ * they cannot block, otherwise on shared threads.
  *
  * @hidden
  */
@@ -156,7 +157,10 @@ public final class PeerLink {
     confirms.requestConfirmation(request, onResponse);
   }
 
-  /** Returns whether the store can be reached, and no ReadIndex request has waited for an unusually long time. */
+  /**
+   * Returns whether the store can be reached, and no ReadIndex request has waited for an unusually
+   * long time.
+   */
   public boolean isPrompt() {
     return stream.ensure() && !confirms.isLate(System.nanoTime());
   }
@@ -217,8 +221,8 @@ public final class PeerLink {
   }
 
   /**
-   * Checks whether a connection to the store is possible. Reports a failure to {@link
-   * Inbound#unreachable}.
+   * Checks whether a connection to the store is possible. Reports a failure to
+   * {@link Inbound#unreachable}.
    */
   void probe() {
     stream.skipDelay();

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream from this store to another one. It connects on demand, sends the handshake, and reconnects with increasing
- * delays. Thread-safe. The listener is called on gRPC's threads without the lock.
+ * The stream from this store to another one. It connects on demand, sends the handshake, and
+ * reconnects with increasing delays. Thread-safe. The listener is called on gRPC's threads without
+ * the lock.
  */
 final class PeerStream {
   /** Receives the frames and the end of the stream. */
@@ -70,7 +71,10 @@ final class PeerStream {
     this.listener = listener;
   }
 
-  /** Connects unless a connection exists or a retry delay is running. Returns whether messages can be queued now. */
+  /**
+   * Connects unless a connection exists or a retry delay is running. Returns whether messages can
+   * be queued now.
+   */
   boolean ensure() {
     if (usable) {
       return true;

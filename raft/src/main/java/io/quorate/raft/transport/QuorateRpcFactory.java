@@ -10,8 +10,8 @@ import io.quorate.api.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces jraft's Bolt transport. jraft finds this class with its service loader, once per process. Stateless: a
- * client gets its host from the options of its group.
+ * Replaces jraft's Bolt transport. jraft finds this class with its service loader, once per
+ * process. Stateless: a client gets its host from the options of its group.
  *
  * @hidden
  */

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Manages all streams between this store and other stores. It has no thread of its own: the host of the groups calls
- * {@link #tick}.
+ * Manages all streams between this store and other stores. It has no thread of its own: the host of
+ * the groups calls {@link #tick}.
  *
  * @hidden
  */
@@ -81,7 +81,10 @@ public final class RaftTransport implements AutoCloseable {
     }
   }
 
-  /** Returns whether this store reaches the other one, whose store heartbeats should therefore arrive. */
+  /**
+   * Returns whether this store reaches the other one, whose store heartbeats should therefore
+   * arrive.
+   */
   public boolean expectsHeartbeats(long store) {
     PeerLink link = links.get(store);
     return link != null && link.expectsHeartbeats();
@@ -99,7 +102,10 @@ public final class RaftTransport implements AutoCloseable {
     return service;
   }
 
-  /** Sets the condition under which groups may send votes, entries and heartbeats. Otherwise their calls fail. */
+  /**
+   * Sets the condition under which groups may send votes, entries and heartbeats. Otherwise their
+   * calls fail.
+   */
   public void sendWhile(BooleanSupplier condition) {
     sending = condition;
   }
@@ -120,8 +126,9 @@ public final class RaftTransport implements AutoCloseable {
   }
 
   /**
-   * Each store has an equal share, so a slow store cannot delay the entries for the others. All shares together are half
-   * of the limit for messages, because a queued request is in memory twice: in jraft, and encoded.
+   * Each store has an equal share, so a slow store cannot delay the entries for the others. All
+   * shares together are half of the limit for messages, because a queued request is in memory
+   * twice: in jraft, and encoded.
    */
   private long windowBytes() {
     return config.totalQueuedBytes() / 2 / Math.max(2, windows.size());

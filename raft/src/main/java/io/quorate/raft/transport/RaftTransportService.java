@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the streams that other stores open to this store. gRPC calls it on its threads. A newer stream from the same
- * store replaces the older one.
+ * Serves the streams that other stores open to this store. gRPC calls it on its threads. A newer
+ * stream from the same store replaces the older one.
  */
 final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransportService.class);

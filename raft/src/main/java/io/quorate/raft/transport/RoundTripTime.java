@@ -3,8 +3,9 @@ package io.quorate.raft.transport;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates the round-trip time of a link as the least of its recent samples. Load and lost packets only add to a sample, so the least
- * one shows the distance. Pure: the time is an argument. One thread at a time adds samples, and any thread reads.
+ * Estimates the round-trip time of a link as the least of its recent samples. Load and lost packets
+ * only add to a sample, so the least one shows the distance. Pure: the time is an argument. One
+ * thread at a time adds samples, and any thread reads.
  */
 final class RoundTripTime {
   /** A sample counts for one to two windows. */

@@ -14,12 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the bytes of log entries that all leaders of this store have sent to one other store without a response. A
- * leader keeps a request in memory until its response arrives. Senders that wait are served in order, one request each.
- * Thread-safe.
+ * Limits the bytes of log entries that all leaders of this store have sent to one other store
+ * without a response. A leader keeps a request in memory until its response arrives. Senders that
+ * wait are served in order, one request each. Thread-safe.
  *
- * <p>A sender checks the window before it reads the log, and the request is counted when it is complete. So each
- * sending thread can exceed the limit by one request, and an entry of any size passes.
+ * <p>A sender checks the window before it reads the log, and the request is counted when it is
+ * complete. So each sending thread can exceed the limit by one request, and an entry of any size
+ * passes.
  *
  * @hidden
  */
@@ -74,7 +75,10 @@ public final class SendWindow {
     }
   }
 
-  /** Resumes the sender once, on another thread, when there is room and all earlier senders were resumed. */
+  /**
+   * Resumes the sender once, on another thread, when there is room and all earlier senders were
+   * resumed.
+   */
   public void await(Sender sender) {
     synchronized (this) {
       waiting.add(sender);

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Downloads one snapshot on its own connection. Blocks the calling thread; any other thread may cancel it. For a single
- * use.
+ * Downloads one snapshot on its own connection. Blocks the calling thread; any other thread may
+ * cancel it. For a single use.
  *
  * @hidden
  */
@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 public final class SnapshotFetching {
   private final Context.CancellableContext context = Context.ROOT.withCancellation();
 
-  /** Passes the pieces to the sink in order. Throws IllegalStateException if the transfer fails or the sink throws. */
+  /**
+   * Passes the pieces to the sink in order. Throws IllegalStateException if the transfer fails or
+   * the sink throws.
+   */
   void run(
       ManagedChannel channel,
       SnapshotFetch wanted,

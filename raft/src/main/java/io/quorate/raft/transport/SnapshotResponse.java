@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The response stream of a snapshot download. gRPC's thread creates it, and the sending thread uses it. */
+/**
+ * The response stream of a snapshot download. gRPC's thread creates it, and the sending thread uses
+ * it.
+ */
 final class SnapshotResponse implements SnapshotOutput {
   private static final long STALL_SECONDS = 30;
 

@@ -7,7 +7,8 @@ import io.quorate.api.Api;
  *
  * @param clusterId the same on all stores of a cluster
  * @param storeId greater than 0
- * @param incarnation random number chosen when the store's data directory was created; 0 if not used
+ * @param incarnation random number chosen when the store's data directory was created; 0 if not
+ *     used
  */
 @Api
 public record StoreIdentity(long clusterId, long storeId, long incarnation) {}

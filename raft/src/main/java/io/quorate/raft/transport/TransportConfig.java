@@ -10,13 +10,18 @@ import java.time.Duration;
  * @param queuedBytes messages waiting for one stream, beyond which calls fail at once
  * @param queuedMessages likewise, counted
  * @param callsPerStore requests without answer to one store, beyond which calls fail at once
- * @param tick interval at which a busy host checks timeouts; 1 to 100 ms, of which at least 50 ms are used
+ * @param tick interval at which a busy host checks timeouts; 1 to 100 ms, of which at least 50 ms
+ *     are used
  * @param firstReconnect pause after the second failed connect; the first retry is immediate
  * @param lastReconnect the pause doubles up to this
- * @param silence a stream that owes answers and brought nothing for so long is closed; 1 s to 10 min
- * @param earlyVotes asks for votes kept, over all groups, that came before the replica they are for; more are refused
- * @param earlyVotePatience how long such an ask is kept; a candidate asks again after an election timeout
- * @param totalQueuedBytes messages waiting for all streams together; beyond it only a stream for which none waits takes one
+ * @param silence a stream that owes answers and brought nothing for so long is closed; 1 s to 10
+ *     min
+ * @param earlyVotes asks for votes kept, over all groups, that came before the replica they are
+ *     for; more are refused
+ * @param earlyVotePatience how long such an ask is kept; a candidate asks again after an election
+ *     timeout
+ * @param totalQueuedBytes messages waiting for all streams together; beyond it only a stream for
+ *     which none waits takes one
  */
 @Api
 public record TransportConfig(
@@ -115,7 +120,10 @@ public record TransportConfig(
     return with(frameBytes, bytes, messages, silence, Math.max(bytes, totalQueuedBytes));
   }
 
-  /** Half of the bytes may wait for one stream, so that a slow store does not keep messages from others. */
+  /**
+   * Half of the bytes may wait for one stream, so that a slow store does not keep messages from
+   * others.
+   */
   public TransportConfig withTotalQueuedBytes(long bytes) {
     long total = Math.max(2L * frameBytes, bytes);
     return with(frameBytes, total / 2, queuedMessages, silence, total);

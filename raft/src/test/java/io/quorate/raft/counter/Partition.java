@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Drops all messages to and from isolated stores without closing their connections. Thread-safe. */
+/**
+ * Drops all messages to and from isolated stores without closing their connections. Thread-safe.
+ */
 final class Partition {
   private final Set<Long> cut = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> droppedBytes = new ConcurrentHashMap<>();

@@ -41,7 +41,9 @@ class QuorumRecoveryIT {
             .allMatch(id -> cluster.store(id).log(GROUP).leadership().leader().isEmpty()));
   }
 
-  /** Stops three of the five stores. Returns the others, the one with the most up-to-date log first. */
+  /**
+   * Stops three of the five stores. Returns the others, the one with the most up-to-date log first.
+   */
   private static List<Long> loseTheMajority(CounterCluster cluster) {
     long leader = cluster.leader(GROUP).id();
     List<Long> left = ALL.stream().filter(id -> id != leader).limit(2).toList();

@@ -3,6 +3,7 @@ package io.quorate.raft.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.ReplicatedLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica learns the end of its leadership through its apply queue, so later than jraft's node. */
+/**
+ * A replica learns the end of its leadership through its apply queue, so later than jraft's node.
+ */
 class SlowApplyIT {
   @Test
   void aDeposedLeaderReportsNoFollowerAsDown(@TempDir Path directory) {
@@ -27,7 +30,7 @@ class SlowApplyIT {
         released.join();
       });
       try {
-        var unused = log.propose(Counters.add("n", 1), log.leadership().term());
+        Futures.ignore(log.propose(Counters.add("n", 1), log.leadership().term()));
         await().atMost(Duration.ofMinutes(1)).until(blocked::isDone);
         long next = 3 - leader.id();
         log.transferLeadership(CounterCluster.replica(next, 1)).join();

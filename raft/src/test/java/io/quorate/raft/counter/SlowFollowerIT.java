@@ -10,7 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose only follower does not respond, although the follower's store sends heartbeats. */
+/**
+ * A leader whose only follower does not respond, although the follower's store sends heartbeats.
+ */
 class SlowFollowerIT {
   private static final Duration ELECTION = Duration.ofSeconds(1);
 

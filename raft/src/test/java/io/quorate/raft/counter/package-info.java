@@ -1,4 +1,7 @@
-/** Uses the module alone: counters replicated in many groups. The other tests of this module also use this cluster. */
+/**
+ * Uses the module alone: counters replicated in many groups. The other tests of this module also
+ * use this cluster.
+ */
 @NullMarked
 package io.quorate.raft.counter;
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the patches that affect the whole process. It is a separate one, because jraft initializes them only once.
+ * Tests the patches that affect the whole process. It is a separate one, because jraft initializes
+ * them only once.
  */
 class JraftPatchesTest {
   private static final String NONE = "buffers kept per thread: 0";

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 
-/** Records the writes and syncs of a segment. A kill cannot show a missing sync, since the kernel keeps the data. Not thread-safe. */
+/**
+ * Records the writes and syncs of a segment. A kill cannot show a missing sync, since the kernel
+ * keeps the data. Not thread-safe.
+ */
 final class ObservedChannel extends AsynchronousFileChannel {
   private final AsynchronousFileChannel file;
   private final List<String> calls = new ArrayList<>();

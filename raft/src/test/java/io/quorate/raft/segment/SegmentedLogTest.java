@@ -105,7 +105,10 @@ class SegmentedLogTest {
     }
   }
 
-  /** Damages all segments in turn. Returns how often the log was refused; otherwise it must be complete. */
+  /**
+   * Damages all segments in turn. Returns how often the log was refused; otherwise it must be
+   * complete.
+   */
   private int refusals(long knownSynced, Corruption corruption) throws IOException {
     int refused = 0;
     for (int place = 0; place < PLACES; place++) {

@@ -3,9 +3,10 @@ package io.quorate.raft.sim;
 /**
  * Fault rates and delays of a simulated group.
  *
- * @param lostProposals share of accepted proposals that are dropped; the proposer does not learn their outcome
- * @param unknownOutcomes share of proposals that are committed, now or by a later leader, although the proposer is told
- *     that the outcome is unknown
+ * @param lostProposals share of accepted proposals that are dropped; the proposer does not learn
+ *     their outcome
+ * @param unknownOutcomes share of proposals that are committed, now or by a later leader, although
+ *     the proposer is told that the outcome is unknown
  * @param failedBarriers share of ReadIndex requests that fail although the replica is the leader
  * @param minDelayNanos minimum delay of a message or an apply step
  * @param maxDelayNanos maximum delay of a message or an apply step

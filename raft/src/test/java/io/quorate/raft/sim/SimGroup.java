@@ -18,10 +18,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated group without the Raft algorithm. It has one committed log that all replicas see, one real leader at a
- * time, and former leaders that do not know yet that they were replaced. Raft's guarantees hold by construction.
- * Everything that Raft does not guarantee fails as often as {@link SimFaults} defines. The membership is fixed. Not
- * thread-safe; runs on its scheduler.
+ * A simulated group without the Raft algorithm. It has one committed log that all replicas see, one
+ * real leader at a time, and former leaders that do not know yet that they were replaced. Raft's
+ * guarantees hold by construction. Everything that Raft does not guarantee fails as often as
+ * {@link SimFaults} defines. The membership is fixed. Not thread-safe; runs on its scheduler.
  *
  * @param <R> type of the state machines' results
  */
@@ -38,8 +38,8 @@ public final class SimGroup<R> {
   private final Map<ReplicaId, SimLog<R>> running = new LinkedHashMap<>();
   private final List<LogEntry> committed = new ArrayList<>();
   /**
-   * Entries in the leader's log that have not reached a majority, in log order. The next leader may have the first few
-   * of them.
+   * Entries in the leader's log that have not reached a majority, in log order. The next leader may
+   * have the first few of them.
    */
   private final Deque<Bytes> uncertain = new ArrayDeque<>();
 
@@ -88,8 +88,9 @@ public final class SimGroup<R> {
   }
 
   /**
-   * Makes a running replica the leader of a new term. The previous leader learns of it after a random delay. Until then
-   * it accepts proposals, which may be lost or committed by the new leader.
+   * Makes a running replica the leader of a new term. The previous leader learns of it after a
+   * random delay. Until then it accepts proposals, which may be lost or committed by the new
+   * leader.
    */
   public void elect(ReplicaId replica) {
     SimLog<R> elected = running.get(replica);
@@ -121,7 +122,10 @@ public final class SimGroup<R> {
     }
   }
 
-  /** Only a bare majority learns of the term. The previous leader is not among it, unless it is needed. */
+  /**
+   * Only a bare majority learns of the term. The previous leader is not among it, unless it is
+   * needed.
+   */
   private void collectVotes(ReplicaId candidate) {
     List<ReplicaId> voters = seed.membership().voters();
     voters.stream()

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of a {@link SimGroup}. Not thread-safe; runs on the group's scheduler, and futures complete within its
- * tasks.
+ * One replica of a {@link SimGroup}. Not thread-safe; runs on the group's scheduler, and futures
+ * complete within its tasks.
  *
  * @param <R> type of the state machine's results
  */

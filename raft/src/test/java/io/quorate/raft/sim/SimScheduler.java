@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Virtual time and its scheduled tasks. The order depends only on the seed: tasks of the same moment run in random
- * order. Not thread-safe.
+ * Virtual time and its scheduled tasks. The order depends only on the seed: tasks of the same
+ * moment run in random order. Not thread-safe.
  */
 public final class SimScheduler implements Executor {
   private final Random random;
@@ -94,7 +94,8 @@ public final class SimScheduler implements Executor {
   }
 
   /**
-   * Runs tasks until the condition holds. Returns false if it does not hold within this time, or if no tasks are left.
+   * Runs tasks until the condition holds. Returns false if it does not hold within this time, or if
+   * no tasks are left.
    */
   public boolean runUntil(BooleanSupplier condition, long maxNanos) {
     long end = now + maxNanos;

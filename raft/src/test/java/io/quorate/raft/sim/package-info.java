@@ -1,6 +1,6 @@
 /**
- * A simulated replicated log on virtual time, for deterministic tests of the code that uses {@link
- * io.quorate.raft.ReplicatedLog}.
+ * A simulated replicated log on virtual time, for deterministic tests of the code that uses
+ * {@link io.quorate.raft.ReplicatedLog}.
  */
 @NullMarked
 package io.quorate.raft.sim;

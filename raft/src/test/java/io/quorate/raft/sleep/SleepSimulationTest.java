@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs one group of three {@link Sleep}s over streams that delay, reorder, break and stall. A replica whose leader is gone must
- * wake in time, whichever messages it has missed.
+ * Runs one group of three {@link Sleep}s over streams that delay, reorder, break and stall. A
+ * replica whose leader is gone must wake in time, whichever messages it has missed.
  */
 class SleepSimulationTest {
   private static final long STEP = 50;

@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.Lincheck;
 import org.junit.jupiter.api.Test;
 
-/** Lincheck switches between appenders, the writer thread and a close. It reports a lost wake-up as a deadlock. */
+/**
+ * Lincheck switches between appenders, the writer thread and a close. It reports a lost wake-up as
+ * a deadlock.
+ */
 class GroupCommitInterleavingsIT {
   private static final int INTERLEAVINGS = 25;
 

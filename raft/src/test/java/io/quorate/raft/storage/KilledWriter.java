@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs a program that reports its progress in lines that end with a dot, and kills it with SIGKILL. */
+/**
+ * Runs a program that reports its progress in lines that end with a dot, and kills it with SIGKILL.
+ */
 final class KilledWriter {
   private KilledWriter() {}
 

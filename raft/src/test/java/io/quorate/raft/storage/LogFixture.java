@@ -117,7 +117,8 @@ final class LogFixture {
   }
 
   /**
-   * Copies the files of an open database, which must not be written meanwhile. A killed process leaves the same files.
+   * Copies the files of an open database, which must not be written meanwhile. A killed process
+   * leaves the same files.
    */
   static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to);

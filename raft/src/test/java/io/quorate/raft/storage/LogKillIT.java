@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a process that changes several logs while their segments are cleaned. Each log must then be as it was after its
- * last acknowledged change, or after the next one.
+ * Kills a process that changes several logs while their segments are cleaned. Each log must then be
+ * as it was after its last acknowledged change, or after the next one.
  */
 @Timeout(120)
 class LogKillIT {
@@ -80,7 +80,10 @@ class LogKillIT {
       }
     }
 
-    /** Most logs are truncated often; the last one keeps its entries for long, so that they are moved. */
+    /**
+     * Most logs are truncated often; the last one keeps its entries for long, so that they are
+     * moved.
+     */
     private static Bounds next(Random random, Bounds now) {
       long size = now.last() - now.first() + 1;
       int choice = random.nextInt(40);

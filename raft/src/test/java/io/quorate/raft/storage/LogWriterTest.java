@@ -32,7 +32,9 @@ class LogWriterTest {
     }
   }
 
-  /** Votes are written this way. A kill cannot show a missing sync, since the kernel keeps the data. */
+  /**
+   * Votes are written this way. A kill cannot show a missing sync, since the kernel keeps the data.
+   */
   @Test
   void anAppendReturnsAfterItsRecordsAreSynced(@TempDir Path directory) {
     RaftDatabaseConfig config = RaftDatabaseConfig.defaults();

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.WriteBatch;
 
-/** Deletes files of a database. It must refuse to open, also if a power failure has reset the files that are never synced. */
+/**
+ * Deletes files of a database. It must refuse to open, also if a power failure has reset the files
+ * that are never synced.
+ */
 @Timeout(120)
 class LostFilesTest {
   private static final int ENTRY_BYTES = 40_000;
@@ -36,7 +39,10 @@ class LostFilesTest {
     image = directory.resolve("image");
   }
 
-  /** Writes until a segment with this number is in use, and copies the files as a power failure leaves them. */
+  /**
+   * Writes until a segment with this number is in use, and copies the files as a power failure
+   * leaves them.
+   */
   private void writeUpToSegment(int number) throws Exception {
     writeUpToSegment(number, /* released= */ 0);
   }

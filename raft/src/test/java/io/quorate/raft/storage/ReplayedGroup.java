@@ -13,8 +13,8 @@ import java.util.Random;
 import org.rocksdb.WriteBatch;
 
 /**
- * A group whose state machine copies each entry into two families, with replayable writes. Opening it checks what must
- * hold after any crash. Not thread-safe.
+ * A group whose state machine copies each entry into two families, with replayable writes. Opening
+ * it checks what must hold after any crash. Not thread-safe.
  */
 final class ReplayedGroup {
   static final String DATA = "data";
@@ -41,7 +41,10 @@ final class ReplayedGroup {
     check();
   }
 
-  /** Opens a database whose segments and memtables fill quickly. Only family {@code data} starts flushes. */
+  /**
+   * Opens a database whose segments and memtables fill quickly. Only family {@code data} starts
+   * flushes.
+   */
   static RaftDatabase openDatabase(Path directory, long walBypassAfterBytes) {
     RaftDatabase database = RaftDatabase.open(
         directory,
@@ -84,7 +87,9 @@ final class ReplayedGroup {
     }
   }
 
-  /** Appends one entry, and applies it together with all entries that a crash has left unapplied. */
+  /**
+   * Appends one entry, and applies it together with all entries that a crash has left unapplied.
+   */
   void appendAndApply() {
     long next = lastIndex() + 1;
     assertThat(log.appendEntry(LogFixture.data(next, 1, content(next)))).isTrue();

@@ -31,7 +31,9 @@ class SharedLogProperties {
      */
     final TreeMap<Long, LogEntry> cut = new TreeMap<>();
 
-    /** Whether deleted entries may be found again, since segments keep them until they are reused. */
+    /**
+     * Whether deleted entries may be found again, since segments keep them until they are reused.
+     */
     boolean restarted;
 
     long first = 1;

@@ -3,7 +3,10 @@ package io.quorate.raft.storage;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Makes all writes of a database hang until it is closed: the memtables of a family are full, and no flush runs. */
+/**
+ * Makes all writes of a database hang until it is closed: the memtables of a family are full, and
+ * no flush runs.
+ */
 public final class StalledWrites implements AutoCloseable {
   private final RocksDB db;
 

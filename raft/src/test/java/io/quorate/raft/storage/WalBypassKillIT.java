@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a process whose groups apply entries without the write-ahead log, while they vote, truncate their logs and
- * suspend the bypass. Each group must be able to replay what it has lost.
+ * Kills a process whose groups apply entries without the write-ahead log, while they vote, truncate
+ * their logs and suspend the bypass. Each group must be able to replay what it has lost.
  */
 @Timeout(600)
 class WalBypassKillIT {

@@ -21,7 +21,10 @@ import org.rocksdb.Options;
 import org.rocksdb.SstFileWriter;
 import org.rocksdb.WriteBatch;
 
-/** Crashes a database after unlogged writes. {@link ReplayedGroup} checks the consistency of each image. */
+/**
+ * Crashes a database after unlogged writes. {@link ReplayedGroup} checks the consistency of each
+ * image.
+ */
 @Timeout(60)
 class WalBypassTest {
   @TempDir

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
 
 /**
- * Corrupts the files of a database. It must either open with every acknowledged entry and vote, or reject the directory
- * with a message that says what to do. It must always open if only the part after the last sync is incomplete, as after
- * a crash.
+ * Corrupts the files of a database. It must either open with every acknowledged entry and vote, or
+ * reject the directory with a message that says what to do. It must always open if only the part
+ * after the last sync is incomplete, as after a crash.
  */
 @Timeout(300)
 class WalCorruptionIT {
@@ -123,9 +123,7 @@ class WalCorruptionIT {
             refusal -> assertThat(String.valueOf(refusal.getMessage()).lines()).hasSize(1));
   }
 
-  /**
-   * @return whether the database opened with all entries
-   */
+  /** @return whether the database opened with all entries */
   private static boolean openedWhole(Path copy) {
     try (RaftDatabase database = LogFixture.open(copy)) {
       assertWhole(database);

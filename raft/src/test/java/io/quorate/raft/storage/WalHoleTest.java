@@ -20,8 +20,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Removes parts of the unsynced tail of the write-ahead log, as a power failure does, and keeps later parts. The database
- * must open with a prefix of its writes.
+ * Removes parts of the unsynced tail of the write-ahead log, as a power failure does, and keeps
+ * later parts. The database must open with a prefix of its writes.
  */
 @Timeout(60)
 class WalHoleTest {
@@ -102,7 +102,10 @@ class WalHoleTest {
     assertThatThrownBy(() -> LogFixture.open(image).close()).isInstanceOf(DataLossException.class);
   }
 
-  /** Writes four records to each of two files. The flush that would make the first file obsolete does not run. */
+  /**
+   * Writes four records to each of two files. The flush that would make the first file obsolete
+   * does not run.
+   */
   private void writeTwoLogs() throws Exception {
     database.db().pauseBackgroundWork();
     try {

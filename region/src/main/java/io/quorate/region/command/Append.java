@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Puts the key that consists of a prefix and the revision of the command. Never part of a {@link Txn}.
+ * Puts the key that consists of a prefix and the revision of the command. Never part of a
+ * {@link Txn}.
  *
  * @param from selects the region; the key of an earlier attempt of this write is not below it
  * @param ttlMillis time to live; 0 for none

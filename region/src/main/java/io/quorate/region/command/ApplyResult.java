@@ -13,7 +13,8 @@ import java.util.List;
  * @param leases changes of lease records and of the index from leases to keys
  * @param locks changes of transaction locks and records
  * @param outcome outcome that the caller receives
- * @param deletions tombstones that are not among the mutations, in order; see {@link RegionView#writeBudget}
+ * @param deletions tombstones that are not among the mutations, in order; see
+ *     {@link RegionView#writeBudget}
  */
 public record ApplyResult(
     List<Mutation> mutations,

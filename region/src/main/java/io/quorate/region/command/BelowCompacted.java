@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Replaces a read inside a transaction whose revision was compacted when the transaction received its own revision. The
- * transaction is refused only if it executes the branch with this read. The GC safe point may still be lower.
+ * Replaces a read inside a transaction whose revision was compacted when the transaction received
+ * its own revision. The transaction is refused only if it executes the branch with this read. The
+ * GC safe point may still be lower.
  *
  * @param range range of the read
  * @param compacted compacted revision

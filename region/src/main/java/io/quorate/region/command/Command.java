@@ -17,8 +17,8 @@ public sealed interface Command extends Operation
         LeaseCommand,
         TransactionCommand {
   /**
-   * Applies the command to the state. {@link LoggedCommand} has already checked the revision, the epoch and the key
-   * range.
+   * Applies the command to the state. {@link LoggedCommand} has already checked the revision, the
+   * epoch and the key range.
    */
   default ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
     Optional<Refusal> refusal = check(view, applyPosition);

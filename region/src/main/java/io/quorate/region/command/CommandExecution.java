@@ -21,7 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State of one command during its execution: its writes so far, numbered by sub-revision. Not thread-safe. Used once.
+ * State of one command during its execution: its writes so far, numbered by sub-revision. Not
+ * thread-safe. Used once.
  */
 public final class CommandExecution {
   /** Maximum number of keys that one command may delete. Part of rule version 1. */
@@ -93,7 +94,10 @@ public final class CommandExecution {
     return state.head(key);
   }
 
-  /** Returns the value for the next put, which keeps that of the key's newest version. It is omitted beyond the budget. */
+  /**
+   * Returns the value for the next put, which keeps that of the key's newest version. It is omitted
+   * beyond the budget.
+   */
   Bytes keepValue(Version newest) {
     writeBudget -= newest.value().length();
     if (pending == null || writeBudget >= 0 || newest.modRevision() >= revision()) {
@@ -124,7 +128,10 @@ public final class CommandExecution {
         Version.over(newest, applyPosition.revision(), written, lease, value).withTtl(ttlMillis));
   }
 
-  /** Writes a value. A key that exists keeps its lease and its deadline; a new one receives the time to live. */
+  /**
+   * Writes a value. A key that exists keeps its lease and its deadline; a new one receives the time
+   * to live.
+   */
   void putKeepingDeadline(Bytes key, Version newest, Bytes value, long ttlMillis) {
     if (newest.isLive()) {
       // The deadline is that of the key's entry in the index of expiries, which stays as it is.

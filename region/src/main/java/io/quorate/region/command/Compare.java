@@ -7,7 +7,8 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 
 /**
- * One condition of a transaction. For a range, every key must meet it; an empty range counts as one absent key.
+ * One condition of a transaction. For a range, every key must meet it; an empty range counts as one
+ * absent key.
  *
  * @param range user keys
  * @param target field of the key to compare

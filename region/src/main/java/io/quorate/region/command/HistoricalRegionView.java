@@ -9,8 +9,9 @@ import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
 
 /**
- * The state that an already applied write saw: the region right before the write's revision. The lease registrations of
- * that time are unknown. All leases count as registered, since those that the write named were.
+ * The state that an already applied write saw: the region right before the write's revision. The
+ * lease registrations of that time are unknown. All leases count as registered, since those that
+ * the write named were.
  *
  * @param now current state
  * @param revision revision of the write

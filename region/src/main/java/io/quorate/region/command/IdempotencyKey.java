@@ -5,10 +5,11 @@ package io.quorate.region.command;
  *
  * @param client random id of the client process; 0 means no key
  * @param sequence sequence number of the client, never used for another write; 0 means no key
- * @param after a revision assigned before the write was first sent; the write is applied at a greater revision or not
- *     at all
+ * @param after a revision assigned before the write was first sent; the write is applied at a
+ *     greater revision or not at all
  * @param repeated whether the write was sent before, with an outcome that the client does not know
- * @param lasting whether the key expires only with the GC safe point, and not after {@link #WINDOW} revisions
+ * @param lasting whether the key expires only with the GC safe point, and not after {@link #WINDOW}
+ *     revisions
  */
 public record IdempotencyKey(
     long client, long sequence, long after, boolean repeated, boolean lasting) {
@@ -16,8 +17,9 @@ public record IdempotencyKey(
   public static final IdempotencyKey NONE = new IdempotencyKey(0, 0, 0, false);
 
   /**
-   * Number of revisions after which a key that is not {@link #lasting} expires. Part of rule version 2. It limits the cost of the
-   * lookup for a client that was idle, whose first attempt is then repeated with a newer revision.
+   * Number of revisions after which a key that is not {@link #lasting} expires. Part of rule
+   * version 2. It limits the cost of the lookup for a client that was idle, whose first attempt is
+   * then repeated with a newer revision.
    */
   public static final long WINDOW = 1_000_000;
 
@@ -35,7 +37,8 @@ public record IdempotencyKey(
   /**
    * Returns this key as a leader proposes it.
    *
-   * @param lastingFrom revision from which all replicas keep their dedupe records until the GC safe point
+   * @param lastingFrom revision from which all replicas keep their dedupe records until the GC safe
+   *     point
    */
   public IdempotencyKey proposed(long lastingFrom) {
     return repeated && after >= lastingFrom
@@ -64,8 +67,8 @@ public record IdempotencyKey(
   }
 
   /**
-   * Returns the oldest {@link #after} of any other key that has not expired. Versions written exactly at the GC safe point
-   * still exist, therefore the result may be one below it.
+   * Returns the oldest {@link #after} of any other key that has not expired. Versions written
+   * exactly at the GC safe point still exist, therefore the result may be one below it.
    */
   public static long horizon(long gcSafePoint, long lastRevision) {
     return Math.max(lastingHorizon(gcSafePoint), lastRevision - WINDOW);

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Creates many keys at one revision, with an event for each. Keys that exist with the same value are skipped, so a retry changes
- * nothing.
+ * Creates many keys at one revision, with an event for each. Keys that exist with the same value
+ * are skipped, so a retry changes nothing.
  *
  * @param entries in ascending key order
  */

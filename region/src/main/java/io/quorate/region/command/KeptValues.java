@@ -7,7 +7,10 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import java.util.Set;
 
-/** Shows the versions of one command with the values that they {@linkplain Mutation#omitsValue omit}. Not thread-safe. */
+/**
+ * Shows the versions of one command with the values that they {@linkplain Mutation#omitsValue
+ * omit}. Not thread-safe.
+ */
 final class KeptValues implements VersionSource {
   private final VersionSource during;
   private final VersionSource before;

@@ -7,12 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A command on a lease, in its owner region or in a region with its keys. Never part of a transaction. */
+/**
+ * A command on a lease, in its owner region or in a region with its keys. Never part of a
+ * transaction.
+ */
 public non-sealed interface LeaseCommand extends Command, OperationProperties.OfLease {
   /** An empty range. */
   KeyRange NO_KEYS = new KeyRange(Bytes.wrap(new byte[] {0}), Bytes.wrap(new byte[] {0}));
 
-  /** Returns keys that must be in the region. Empty if the command itself selects what belongs to the region. */
+  /**
+   * Returns keys that must be in the region. Empty if the command itself selects what belongs to
+   * the region.
+   */
   List<Bytes> routes();
 
   /** Returns the range of user keys that the command may change. */

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The keys that a deletion finds, in key order. Lists them up to a budget, and only counts them beyond. Not thread-safe. */
+/**
+ * The keys that a deletion finds, in key order. Lists them up to a budget, and only counts them
+ * beyond. Not thread-safe.
+ */
 final class LiveKeys {
   private final List<KeyVersion> listed = new ArrayList<>();
   private long budget;

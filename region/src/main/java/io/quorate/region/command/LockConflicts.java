@@ -22,7 +22,10 @@ public final class LockConflicts {
   /** Maximum number of locks that one refusal names. */
   public static final int MAX_NAMED = 64;
 
-  /** Maximum number of live keys that a prewrite checks in the read ranges of a transaction. Part of rule version 1. */
+  /**
+   * Maximum number of live keys that a prewrite checks in the read ranges of a transaction. Part of
+   * rule version 1.
+   */
   public static final int MAX_LOOKED_AT = 100_000;
 
   private LockConflicts() {}
@@ -46,7 +49,8 @@ public final class LockConflicts {
   }
 
   /**
-   * Same, for a reader that applies some committed deletions of ranges itself. No other reader may pass those.
+   * Same, for a reader that applies some committed deletions of ranges itself. No other reader may
+   * pass those.
    *
    * @param applied returns whether the reader applies the lock
    */
@@ -68,8 +72,8 @@ public final class LockConflicts {
   }
 
   /**
-   * Returns a refusal if locks block the deletion of the keys of a revoked lease: locks on these keys, and locks that
-   * would put another key under the lease.
+   * Returns a refusal if locks block the deletion of the keys of a revoked lease: locks on these
+   * keys, and locks that would put another key under the lease.
    */
   public static Optional<Refusal> ofStrip(
       LockView locks, KeyRange region, long lease, List<Bytes> keys) {
@@ -122,8 +126,8 @@ public final class LockConflicts {
   }
 
   /**
-   * Returns a refusal if a transaction cannot lock what it has read and will write: because of locks of other
-   * transactions, or writes after its start revision.
+   * Returns a refusal if a transaction cannot lock what it has read and will write: because of
+   * locks of other transactions, or writes after its start revision.
    */
   public static Optional<Refusal> ofPrewrite(
       RegionView view, ReadWriteSet what, TxnId own, long start) {

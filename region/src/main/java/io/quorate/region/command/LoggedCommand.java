@@ -15,8 +15,8 @@ import java.util.Optional;
 public record LoggedCommand(
     long revision, long epochVersion, IdempotencyKey idempotencyKey, Command command) {
   /**
-   * Applies the command if its epoch, key range and revision are valid. Otherwise returns the reason. Deterministic:
-   * every replica gets the same result.
+   * Applies the command if its epoch, key range and revision are valid. Otherwise returns the
+   * reason. Deterministic: every replica gets the same result.
    */
   public ApplyResult apply(RegionView view, long index) {
     if (view.isFrozen()
@@ -49,7 +49,8 @@ public record LoggedCommand(
   }
 
   /**
-   * Returns a result if the command must not be executed: it was already applied, or its idempotency key has expired.
+   * Returns a result if the command must not be executed: it was already applied, or its
+   * idempotency key has expired.
    */
   private Optional<ApplyResult> dedupe(RegionView view, long index) {
     // The key names a revision that was not assigned when the write was sent. A later search would
@@ -61,7 +62,10 @@ public record LoggedCommand(
     return view.past().find(idempotencyKey, command).map(past -> replayResponse(view, index, past));
   }
 
-  /** Returns the response of the first execution, by applying the command to the state that the first execution saw. */
+  /**
+   * Returns the response of the first execution, by applying the command to the state that the
+   * first execution saw.
+   */
   private ApplyResult replayResponse(RegionView view, long index, DedupeResult past) {
     if (past.refusal().isPresent()) {
       return ApplyResult.refused(past.refusal().get());
@@ -77,14 +81,18 @@ public record LoggedCommand(
         List.of(), same ? before.outcome() : new Outcome.Forgotten(view.lastRevision()));
   }
 
-  /** Evaluates an applied command again on the state that it saw. Its revision must be above the GC safe point. */
+  /**
+   * Evaluates an applied command again on the state that it saw. Its revision must be above the GC
+   * safe point.
+   */
   public static ApplyResult replay(Command command, RegionView now, ApplyPosition applied) {
     return command.apply(new HistoricalRegionView(now, applied.revision()), applied);
   }
 
   /**
-   * Returns whether a dedupe record must be written: the outcome is final although nothing was written, and an earlier
-   * attempt may still arrive. A missing lease or a lock is not final, since both can change. A moved append continues in the next region.
+   * Returns whether a dedupe record must be written: the outcome is final although nothing was
+   * written, and an earlier attempt may still arrive. A missing lease or a lock is not final, since
+   * both can change. A moved append continues in the next region.
    */
   public boolean needsDedupeRecord(ApplyResult applyResult) {
     if (!idempotencyKey.isPresent() || !idempotencyKey.repeated() || applyResult.writes()) {

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Merge state of a region. Part of its replicated state: stored with the descriptor and included in snapshots. Pure.
+ * Merge state of a region. Part of its replicated state: stored with the descriptor and included in
+ * snapshots. Pure.
  *
  * @param pending merge with this region on the left that is not decided yet
- * @param frozen merge with this region on the right; the region serves no requests until the left region has decided
+ * @param frozen merge with this region on the right; the region serves no requests until the left
+ *     region has decided
  * @param decisions decisions on this region's own merges, oldest first
  * @param ended regions that were merged into this one, oldest first
  */
@@ -24,12 +26,15 @@ public record MergeState(
       new MergeState(Optional.empty(), Optional.empty(), List.of(), List.of());
 
   /**
-   * Maximum number of remembered decisions. A region that is frozen for an older merge stays frozen until it learns
-   * more.
+   * Maximum number of remembered decisions. A region that is frozen for an older merge stays frozen
+   * until it learns more.
    */
   public static final int MAX_DECISIONS = 64;
 
-  /** Maximum number of remembered merged regions. A snapshot replaces leftover replicas of these regions only. */
+  /**
+   * Maximum number of remembered merged regions. A snapshot replaces leftover replicas of these
+   * regions only.
+   */
   public static final int MAX_ENDED = 256;
 
   /**
@@ -85,15 +90,19 @@ public record MergeState(
     return decisions.stream().filter(one -> one.generation() == generation).findAny();
   }
 
-  /** Returns whether the region was merged into this one with the given epoch version or a later one. */
+  /**
+   * Returns whether the region was merged into this one with the given epoch version or a later
+   * one.
+   */
   public boolean hasEnded(RegionId region, long version) {
     return ended.stream().anyMatch(one -> one.region().equals(region) && one.version() >= version);
   }
 
   /**
-   * Returns whether the left region, which was merged into this one, had aborted its merge with the right region. A
-   * region with a pending merge cannot be frozen. So the left region had decided all its merges before it ended, and
-   * every region that it merged had ended before. Returns false if the record may no longer be remembered.
+   * Returns whether the left region, which was merged into this one, had aborted its merge with the
+   * right region. A region with a pending merge cannot be frozen. So the left region had decided
+   * all its merges before it ended, and every region that it merged had ended before. Returns false
+   * if the record may no longer be remembered.
    */
   public boolean hasEndedWithout(RegionId left, RegionId right) {
     return ended.size() < MAX_ENDED && hasEnded(left, 0) && !hasEnded(right, 0);

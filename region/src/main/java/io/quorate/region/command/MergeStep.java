@@ -6,20 +6,24 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 
 /**
- * The steps of a merge. Each is an entry in one region's log. Only the left region's log decides: it prepares, commits
- * or aborts. The right region freezes in between, and thaws only after an abort. Pure and deterministic.
+ * The steps of a merge. Each is an entry in one region's log. Only the left region's log decides:
+ * it prepares, commits or aborts. The right region freezes in between, and thaws only after an
+ * abort. Pure and deterministic.
  */
 public sealed interface MergeStep extends RegionEntry {
   /**
    * Evaluates the step for a region.
    *
    * @param index index of the log entry
-   * @return {@link Outcome.Merge}, or the reason for rejection: {@link Outcome.EpochMismatch} or {@link
-   *     Outcome.Refused}
+   * @return {@link Outcome.Merge}, or the reason for rejection: {@link Outcome.EpochMismatch} or
+   *     {@link Outcome.Refused}
    */
   Outcome judge(long index, RegionDescriptor region, MergeState state);
 
-  /** Starts a merge in the left region's log. Its range and members cannot change until the decision. */
+  /**
+   * Starts a merge in the left region's log. Its range and members cannot change until the
+   * decision.
+   */
   record Prepare(RegionEpoch expected, RegionDescriptor right) implements MergeStep {
     @Override
     public Outcome judge(long index, RegionDescriptor region, MergeState state) {
@@ -43,8 +47,8 @@ public sealed interface MergeStep extends RegionEntry {
   }
 
   /**
-   * Freezes the right region, in its log. After this entry the region serves no requests and changes nothing.
-   * Idempotent.
+   * Freezes the right region, in its log. After this entry the region serves no requests and
+   * changes nothing. Idempotent.
    */
   record Freeze(RegionEpoch expected, RegionId left, long generation) implements MergeStep {
     @Override
@@ -71,7 +75,10 @@ public sealed interface MergeStep extends RegionEntry {
     }
   }
 
-  /** Commits the merge in the left region's log, after every replica of the right region has its freeze on disk. */
+  /**
+   * Commits the merge in the left region's log, after every replica of the right region has its
+   * freeze on disk.
+   */
   record Commit(long generation) implements MergeStep {
     /** Aborts the merge instead if the members have changed since it was prepared. */
     @Override

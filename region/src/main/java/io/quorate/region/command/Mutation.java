@@ -4,12 +4,14 @@ import io.quorate.model.Bytes;
 import io.quorate.region.mvcc.Version;
 
 /**
- * One new version of one key. In the order of their sub-revisions, mutations are also the watch events.
+ * One new version of one key. In the order of their sub-revisions, mutations are also the watch
+ * events.
  *
  * @param key user key
  * @param version version to write; a tombstone for a deletion
  * @param name idempotency key of the write
- * @param omitsValue whether the version lacks its value, which is that of the version before; see {@link RegionView#writeBudget}
+ * @param omitsValue whether the version lacks its value, which is that of the version before; see
+ *     {@link RegionView#writeBudget}
  */
 public record Mutation(Bytes key, Version version, IdempotencyKey name, boolean omitsValue) {
   public Mutation(Bytes key, Version version, IdempotencyKey name) {

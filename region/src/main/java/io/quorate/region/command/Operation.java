@@ -7,7 +7,10 @@ import java.util.function.Consumer;
 /** An operation that a branch of a transaction can contain. */
 public sealed interface Operation extends OperationProperties
     permits Command, Read, BelowCompacted {
-  /** Returns whether the range contains all keys that the operation may read or write, in all branches. */
+  /**
+   * Returns whether the range contains all keys that the operation may read or write, in all
+   * branches.
+   */
   boolean within(KeyRange range);
 
   /** Adds the ranges that the operation may read or write, in all branches. */
@@ -17,7 +20,8 @@ public sealed interface Operation extends OperationProperties
   void addWritten(Consumer<KeyRange> to);
 
   /**
-   * Returns a refusal that depends on the state. Evaluated before the surrounding command changes anything.
+   * Returns a refusal that depends on the state. Evaluated before the surrounding command changes
+   * anything.
    *
    * @param before state before the whole command
    */

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
- * What a region must know about an operation before it enters the log, besides the keys in {@link Operation}. No method has a
- * default, so an operation that lacks one does not compile. All are pure.
+ * What a region must know about an operation before it enters the log, besides the keys in
+ * {@link Operation}. No method has a default, so an operation that lacks one does not compile. All
+ * are pure.
  */
 public interface OperationProperties {
   OperationType type();
@@ -18,15 +19,19 @@ public interface OperationProperties {
   int weight();
 
   /**
-   * Returns whether the operation may add a value or a lease. Such operations are refused when disk space runs out, as in etcd.
-   * Deletions and the end of transactions pass, because they free space.
+   * Returns whether the operation may add a value or a lease. Such operations are refused when disk
+   * space runs out, as in etcd. Deletions and the end of transactions pass, because they free
+   * space.
    */
   boolean addsData();
 
   /** Returns a refusal if the operation is invalid in every state. */
   Optional<Refusal> malformed();
 
-  /** Passes each key that the operation may attach to a lease, with the id of the lease, in all branches. */
+  /**
+   * Passes each key that the operation may attach to a lease, with the id of the lease, in all
+   * branches.
+   */
   void addLeased(ObjLongConsumer<Bytes> to);
 
   /** Properties of a command that writes no value and attaches no key to a lease. */

@@ -4,8 +4,8 @@ import io.quorate.model.RegionDescriptor;
 import java.util.List;
 
 /**
- * Outcome of a command or read. The same on every replica. Only {@link Done}, {@link Split} and {@link Merge} may have
- * changed anything.
+ * Outcome of a command or read. The same on every replica. Only {@link Done}, {@link Split} and
+ * {@link Merge} may have changed anything.
  */
 public sealed interface Outcome {
   /**
@@ -27,7 +27,8 @@ public sealed interface Outcome {
   record RevisionTooLow(long above) implements Outcome {}
 
   /**
-   * The idempotency key has expired, so an earlier attempt or its result can no longer be found. The command was not executed now.
+   * The idempotency key has expired, so an earlier attempt or its result can no longer be found.
+   * The command was not executed now.
    *
    * @param newest a revision that new idempotency keys may use
    */

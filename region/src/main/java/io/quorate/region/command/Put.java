@@ -20,7 +20,8 @@ import java.util.function.ObjLongConsumer;
  * @param ignoreValue keep the value; the key must exist
  * @param ignoreLease keep the lease or the time to live; the key must exist
  * @param ttlMillis time to live; 0 removes the current one
- * @param keepDeadline a key that exists keeps its lease, or its time to live and deadline; {@code ttlMillis} is for a new key
+ * @param keepDeadline a key that exists keeps its lease, or its time to live and deadline;
+ *     {@code ttlMillis} is for a new key
  */
 public record Put(
     Bytes key,

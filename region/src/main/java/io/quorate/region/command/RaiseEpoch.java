@@ -4,9 +4,9 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 
 /**
- * Raises the epoch of a region that was recovered after it had lost the majority of its replicas. The lost replicas may
- * have seen later epochs than the survivors. After this entry the region is newer than every known descriptor, and
- * resolved revisions of earlier epoch versions are void.
+ * Raises the epoch of a region that was recovered after it had lost the majority of its replicas.
+ * The lost replicas may have seen later epochs than the survivors. After this entry the region is
+ * newer than every known descriptor, and resolved revisions of earlier epoch versions are void.
  *
  * @param least minimum epoch of the region after the entry
  */

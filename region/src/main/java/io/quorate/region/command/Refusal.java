@@ -7,8 +7,8 @@ import io.quorate.region.transaction.TxnKeyError;
 import java.util.List;
 
 /**
- * Reason why the state does not allow a request. The messages are etcd's, since its clients compare them (etcd
- * api/v3rpc/rpctypes/error.go).
+ * Reason why the state does not allow a request. The messages are etcd's, since its clients compare
+ * them (etcd api/v3rpc/rpctypes/error.go).
  *
  * @param code code for programs
  * @param message text for users and etcd clients
@@ -134,7 +134,9 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
     return of(RefusalCode.INVALID_ARGUMENT, message);
   }
 
-  /** The request is valid, but exceeds a limit on its keys or its response. It may succeed in parts. */
+  /**
+   * The request is valid, but exceeds a limit on its keys or its response. It may succeed in parts.
+   */
   public static Refusal tooLarge(String message) {
     return of(RefusalCode.INVALID_ARGUMENT, message, new TxnKeyError.TooLarge());
   }

@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Writes versions with their original revisions: keys of a backup, or changes copied from another cluster. Creates no
- * watch events, since the versions belong to the past. The leases of the keys must have been granted before. A retry
- * changes nothing.
+ * Writes versions with their original revisions: keys of a backup, or changes copied from another
+ * cluster. Creates no watch events, since the versions belong to the past. The leases of the keys
+ * must have been granted before. A retry changes nothing.
  *
  * @param kvs versions; without {@code newestWins} live ones, and each key at most once
- * @param newestWins whether a key may have other versions: each version is written if it is newer than the key's newest
- *     one, and ignored otherwise. Without it, each key must be new or exist with exactly this version. Needs feature
- *     level {@link Protocol#COPY_CHANGES}
+ * @param newestWins whether a key may have other versions: each version is written if it is newer
+ *     than the key's newest one, and ignored otherwise. Without it, each key must be new or exist
+ *     with exactly this version. Needs feature level {@link Protocol#COPY_CHANGES}
  */
 /*
  * The outcome does not depend on how much garbage collection has removed on a replica. Tombstones from the GC safe
@@ -176,7 +176,9 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
     return Optional.empty();
   }
 
-  /** Returns the key's newest version, unless it is a tombstone that some replica may have removed. */
+  /**
+   * Returns the key's newest version, unless it is a tombstone that some replica may have removed.
+   */
   private static Version replicatedHead(RegionView view, Bytes key) {
     Version head = view.head(key);
     return head.modRevision() < view.gcSafePoint() ? head.orAbsent() : head;

@@ -118,8 +118,8 @@ public sealed interface Result extends ResultProperties {
   }
 
   /**
-   * Stands for a result that exceeds the {@link RegionView#resultBudget}. The command has taken effect, and {@link
-   * LoggedCommand#replay} reads its result.
+   * Stands for a result that exceeds the {@link RegionView#resultBudget}. The command has taken
+   * effect, and {@link LoggedCommand#replay} reads its result.
    *
    * @param heapBytes the budget that this needs
    */
@@ -136,7 +136,8 @@ public sealed interface Result extends ResultProperties {
    * @param id lease id
    * @param ttl granted TTL in seconds; 0 where it does not apply
    * @param grantRevision grant revision; together with the id it identifies the lease
-   * @param ranges ranges that may contain keys of the lease; for a key deletion, the range of the region
+   * @param ranges ranges that may contain keys of the lease; for a key deletion, the range of the
+   *     region
    * @param deleted number of deleted keys
    * @param more whether the command must be repeated to finish its work
    */

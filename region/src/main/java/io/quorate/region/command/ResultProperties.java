@@ -2,7 +2,9 @@ package io.quorate.region.command;
 
 /** What each {@link Result} states about itself. A new result without it does not compile. */
 public interface ResultProperties {
-  /** One type for each result. A switch over them has no default, so that a new type needs a case. */
+  /**
+   * One type for each result. A switch over them has no default, so that a new type needs a case.
+   */
   enum Type {
     PUT_DONE,
     DELETED,

@@ -12,18 +12,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Splits a region. The last part keeps the id and the log, so that clients which append keys in order see no election.
- * Every other part becomes a new region with one replica beside each replica of the parent.
+ * Splits a region. The last part keeps the id and the log, so that clients which append keys in
+ * order see no election. Every other part becomes a new region with one replica beside each replica
+ * of the parent.
  *
  * @param expected epoch for which the split was planned
  * @param newRegions new regions in key order
- * @param startsNamespaces whether the keys are the prefixes of new namespaces; needs {@link io.quorate.model.Protocol#NAMESPACES}
+ * @param startsNamespaces whether the keys are the prefixes of new namespaces; needs
+ *     {@link io.quorate.model.Protocol#NAMESPACES}
  */
 public record Split(RegionEpoch expected, List<NewRegion> newRegions, boolean startsNamespaces)
     implements RegionEntry {
   /**
-   * Index before the first entry of a new region's log. It is not 0, so that an empty peer cannot mistake it for its
-   * own start.
+   * Index before the first entry of a new region's log. It is not 0, so that an empty peer cannot
+   * mistake it for its own start.
    */
   public static final long BASE_INDEX = 5;
 
@@ -57,8 +59,8 @@ public record Split(RegionEpoch expected, List<NewRegion> newRegions, boolean st
   /**
    * Evaluates the split for a region. Deterministic: every replica gets the same result.
    *
-   * @return {@link Outcome.Split}, or the reason for rejection: {@link Outcome.EpochMismatch} or {@link
-   *     Outcome.Refused}
+   * @return {@link Outcome.Split}, or the reason for rejection: {@link Outcome.EpochMismatch} or
+   *     {@link Outcome.Refused}
    */
   public Outcome judge(RegionDescriptor region) {
     if (!region.epoch().equals(expected)) {

@@ -16,8 +16,9 @@ public non-sealed interface TransactionCommand extends Command, OperationPropert
   List<KeyRange> reaches();
 
   /**
-   * Returns whether the command writes at a new revision of the region. All others write at the transaction's commit
-   * revision or not at all. Their locks, not the order of revisions, hold back reads.
+   * Returns whether the command writes at a new revision of the region. All others write at the
+   * transaction's commit revision or not at all. Their locks, not the order of revisions, hold back
+   * reads.
    */
   default boolean isStamped() {
     return false;

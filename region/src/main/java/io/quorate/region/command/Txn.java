@@ -11,9 +11,9 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
 /**
- * An etcd transaction: if, then, else. All compares and checks, including nested ones, are evaluated on the state
- * before the transaction. Then the operations of the chosen branches run in order, and each sees the writes of earlier
- * ones.
+ * An etcd transaction: if, then, else. All compares and checks, including nested ones, are
+ * evaluated on the state before the transaction. Then the operations of the chosen branches run in
+ * order, and each sees the writes of earlier ones.
  *
  * @param compares conditions that must all hold
  * @param success operations if they hold
@@ -110,8 +110,8 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
   }
 
   /**
-   * Replaces all reads below the compacted revision with operations that refuse the transaction when executed. Returns
-   * this transaction if there are none.
+   * Replaces all reads below the compacted revision with operations that refuse the transaction
+   * when executed. Returns this transaction if there are none.
    */
   public Txn refusingBelow(long compacted) {
     return readsBelow(compacted)

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Validates requests without the state, before they enter the log (etcd server/etcdserver/api/v3rpc/key.go). Stateless.
+ * Validates requests without the state, before they enter the log (etcd
+ * server/etcdserver/api/v3rpc/key.go). Stateless.
  */
 public final class Validation {
   private static final Optional<Refusal> FINE = Optional.empty();

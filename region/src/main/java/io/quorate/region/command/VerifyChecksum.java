@@ -1,8 +1,8 @@
 package io.quorate.region.command;
 
 /**
- * Distributes the leader's checksum at an earlier {@link ComputeChecksum} entry. A replica with a different checksum is
- * corrupt.
+ * Distributes the leader's checksum at an earlier {@link ComputeChecksum} entry. A replica with a
+ * different checksum is corrupt.
  *
  * @param index index of the {@link ComputeChecksum} entry
  * @param sum checksum of the versions, in order

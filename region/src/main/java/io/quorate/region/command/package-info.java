@@ -1,5 +1,6 @@
 /**
- * Commands in a region's log, with the rules that apply them. Pure: the result depends only on the replicated state.
+ * Commands in a region's log, with the rules that apply them. Pure: the result depends only on the
+ * replicated state.
  */
 @Internal
 @NullMarked

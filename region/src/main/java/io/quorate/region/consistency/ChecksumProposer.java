@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Proposes that all replicas of one region compare their checksums. Runs on the region's mailbox. */
+/**
+ * Proposes that all replicas of one region compare their checksums. Runs on the region's mailbox.
+ */
 public final class ChecksumProposer {
   private final ReplicatedLog<EntryResult> raft;
   private final ConsistencyChecker checker;
@@ -40,8 +42,8 @@ public final class ChecksumProposer {
   }
 
   /**
-   * Starts a comparison, or joins the one in progress. A replica keeps only its newest checksum, so a second comparison
-   * would invalidate the first one.
+   * Starts a comparison, or joins the one in progress. A replica keeps only its newest checksum, so
+   * a second comparison would invalidate the first one.
    */
   public void check(long revision, long term, CompletableFuture<RegionChecksum.Sum> done) {
     Comparison now = comparing;

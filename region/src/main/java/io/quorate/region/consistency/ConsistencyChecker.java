@@ -1,6 +1,7 @@
 package io.quorate.region.consistency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.raft.LogException;
@@ -20,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes checksums of one replica's data and compares them with the leader's. Called by the apply thread. Computes on
- * the store's reader threads. Reads are thread-safe.
+ * Computes checksums of one replica's data and compares them with the leader's. Called by the apply
+ * thread. Computes on the store's reader threads. Reads are thread-safe.
  */
 public final class ConsistencyChecker {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyChecker.class);
@@ -44,7 +45,8 @@ public final class ConsistencyChecker {
    * What this replica reports about a check.
    *
    * @param index index of the log entry at which the checksum was requested
-   * @param failure the difference from the leader, or why the data cannot be read; empty if the checksums are equal
+   * @param failure the difference from the leader, or why the data cannot be read; empty if the
+   *     checksums are equal
    */
   public record Result(long index, String failure) {}
 
@@ -68,7 +70,10 @@ public final class ConsistencyChecker {
   @GuardedBy("this")
   private @Nullable String corruption;
 
-  /** What the newest check has found in the index; empty if nothing. The replica does not stop: its versions are intact. */
+  /**
+   * What the newest check has found in the index; empty if nothing. The replica does not stop: its
+   * versions are intact.
+   */
   @GuardedBy("this")
   private String indexFault = "";
 
@@ -79,8 +84,8 @@ public final class ConsistencyChecker {
   }
 
   /**
-   * Called on the apply thread before each batch. Throws an exception if the replica is corrupt, so that nothing more
-   * is applied.
+   * Called on the apply thread before each batch. Throws an exception if the replica is corrupt, so
+   * that nothing more is applied.
    */
   public synchronized void check() {
     if (corruption != null) {
@@ -154,11 +159,11 @@ public final class ConsistencyChecker {
   }
 
   /**
-   * Compares the checksums when the local one is complete. Has no effect if the store was restarted since the
-   * computation started.
+   * Compares the checksums when the local one is complete. Has no effect if the store was restarted
+   * since the computation started.
    */
   public void verify(VerifyChecksum expected) {
-    var unused = at(expected.index()).thenAccept(own -> compare(own, expected));
+    Futures.ignore(at(expected.index()).thenAccept(own -> compare(own, expected)));
   }
 
   private void compare(RegionChecksum.Sum own, VerifyChecksum expected) {

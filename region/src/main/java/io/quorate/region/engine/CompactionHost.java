@@ -17,12 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the files of regions after garbage collection and after their removal, one region at a time, on a thread of its own. Thread-safe.
+ * Compacts the files of regions after garbage collection and after their removal, one region at a
+ * time, on a thread of its own. Thread-safe.
  */
 final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionHost.class);
 
-  /** Interval of the search for files of removed replicas. Replicas that leave within it share a compaction. */
+  /**
+   * Interval of the search for files of removed replicas. Replicas that leave within it share a
+   * compaction.
+   */
   private static final Duration UNOWNED_PERIOD = Duration.ofSeconds(20);
 
   /** Interval in which a full store drops the values that unfinished deletions have copied. */
@@ -33,7 +37,10 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   private final SpaceGate space;
   private final TaskScheduler thread;
 
-  /** Has its own thread: RocksDB rewrites blob files until it is told to stop, which must not wait for a compaction. */
+  /**
+   * Has its own thread: RocksDB rewrites blob files until it is told to stop, which must not wait
+   * for a compaction.
+   */
   private final TaskScheduler blobThread = new TaskScheduler("region-blobs");
 
   private final AtomicBoolean busy = new AtomicBoolean();

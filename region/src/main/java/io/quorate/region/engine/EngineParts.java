@@ -16,8 +16,8 @@ import java.util.function.LongFunction;
  * Dependencies that a store provides to its engine.
  *
  * @param raft creates the Raft host on the engine's database; the engine closes it
- * @param oracle creates the oracle from the highest revision in the store's own data; the caller closes it after the
- *     engine
+ * @param oracle creates the oracle from the highest revision in the store's own data; the caller
+ *     closes it after the engine
  * @param permissions checks each request at admission
  * @param listener notified of leadership changes and failures
  * @param applyHook receives applied writes

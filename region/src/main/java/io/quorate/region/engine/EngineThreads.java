@@ -15,8 +15,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that all regions of one store share. Their number does not depend on the number of regions.
- * Thread-safe.
+ * The threads that all regions of one store share. Their number does not depend on the number of
+ * regions. Thread-safe.
  */
 final class EngineThreads {
   private static final long CLOSE_WAIT_SECONDS = 10;
@@ -87,8 +87,8 @@ final class EngineThreads {
   }
 
   /**
-   * Returns the threads that continue long range reads. There are fewer of them than readers, so that processors remain
-   * available for short requests.
+   * Returns the threads that continue long range reads. There are fewer of them than readers, so
+   * that processors remain available for short requests.
    */
   Executor scans() {
     return scans;
@@ -109,7 +109,7 @@ final class EngineThreads {
 
   /** Runs the task after a delay, see {@code Alarm}. Has no effect after the ticks were stopped. */
   void after(long nanos, Runnable task) {
-    var unused = ticks.after(Duration.ofNanos(nanos), task);
+    ticks.after(Duration.ofNanos(nanos), task);
   }
 
   void stopTicks() {

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recovers regions that have lost the majority of their replicas. Reports the surviving replicas and makes them the
- * only members. Thread-safe. May read the end of a log from disk.
+ * Recovers regions that have lost the majority of their replicas. Reports the surviving replicas
+ * and makes them the only members. Thread-safe. May read the end of a log from disk.
  */
 public final class MajorityRecovery {
   private final StoreEngine engine;
@@ -37,8 +37,8 @@ public final class MajorityRecovery {
       RegionDescriptor region, long replica, LogEnd log, long revision, boolean leading) {}
 
   /**
-   * Returns the replica of the region on this store. Empty if there is none, if it has stopped, or if it waits for its
-   * first snapshot.
+   * Returns the replica of the region on this store. Empty if there is none, if it has stopped, or
+   * if it waits for its first snapshot.
    */
   public Optional<Survivor> report(RegionId region) {
     return engine
@@ -73,8 +73,9 @@ public final class MajorityRecovery {
   }
 
   /**
-   * Makes the survivors the only members of the region, with this store's replica as leader. May be repeated or arrive
-   * late: it has no effect if the replica or its epoch differs, for example after the recovery.
+   * Makes the survivors the only members of the region, with this store's replica as leader. May be
+   * repeated or arrive late: it has no effect if the replica or its epoch differs, for example
+   * after the recovery.
    *
    * @param replica id of the replica on this store
    * @param expected epoch that the replica must have

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remembers into which regions those of this store were merged, so that late requests can be redirected. Thread-safe.
+ * Remembers into which regions those of this store were merged, so that late requests can be
+ * redirected. Thread-safe.
  */
 final class MergedRegions {
   private static final int MAX_REMEMBERED = 4096;
@@ -23,7 +24,10 @@ final class MergedRegions {
     merged.put(region, into);
   }
 
-  /** Returns the region that contains the data of a merged region now; empty if no merge of the region is known. */
+  /**
+   * Returns the region that contains the data of a merged region now; empty if no merge of the
+   * region is known.
+   */
   Optional<RegionId> partOf(RegionId region) {
     RegionId at = region;
     for (RegionId next; (next = merged.get(at)) != null; ) {

@@ -231,13 +231,15 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   /**
-   * Creates this store's empty replica of a new region. Durable when the method returns. Returns an existing replica
-   * unchanged.
+   * Creates this store's empty replica of a new region. Durable when the method returns. Returns an
+   * existing replica unchanged.
    *
    * @param region at its first epoch, with a peer on this store
    * @param campaign whether this replica campaigns for leadership immediately
-   * @return the replica; empty if it was permanently removed before, or if its leader was faster and sends a snapshot
-   * @throws IllegalArgumentException if the region has no peer on this store, or overlaps another region of this store
+   * @return the replica; empty if it was permanently removed before, or if its leader was faster
+   *     and sends a snapshot
+   * @throws IllegalArgumentException if the region has no peer on this store, or overlaps another
+   *     region of this store
    */
   public synchronized Optional<RegionHost> createRegion(RegionDescriptor region, boolean campaign) {
     if (!started || closed) {
@@ -276,9 +278,11 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   /**
-   * Destroys a replica that its region no longer lists, with all its data. A tombstone prevents its recreation.
+   * Destroys a replica that its region no longer lists, with all its data. A tombstone prevents its
+   * recreation.
    *
-   * @param membership epoch of the region that proves the removal; a replica that knows a later epoch is kept
+   * @param membership epoch of the region that proves the removal; a replica that knows a later
+   *     epoch is kept
    * @return whether the replica is gone
    */
   public boolean destroy(RegionId region, long replica, long membership) {
@@ -286,8 +290,8 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   /**
-   * Destroys the remaining replica of a region that was merged into its left neighbour. Keeps it if the neighbour's
-   * replica on this store has not applied the merge yet.
+   * Destroys the remaining replica of a region that was merged into its left neighbour. Keeps it if
+   * the neighbour's replica on this store has not applied the merge yet.
    *
    * @return whether the replica is gone
    */
@@ -363,8 +367,8 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   /**
-   * Starts to merge a region of this store with its right neighbour. The future completes when the merge has started.
-   * The left region's log then commits or aborts it.
+   * Starts to merge a region of this store with its right neighbour. The future completes when the
+   * merge has started. The left region's log then commits or aborts it.
    *
    * @param expected epoch that the left region must have
    * @param right expected descriptor of the right region; its replicas must be on the same stores
@@ -375,7 +379,10 @@ public final class StoreEngine implements AutoCloseable {
     return merges.begin(left, expected, right);
   }
 
-  /** Returns the region that contains the data of a merged region now; empty if this store knows no merge of it. */
+  /**
+   * Returns the region that contains the data of a merged region now; empty if this store knows no
+   * merge of it.
+   */
   public Optional<RegionDescriptor> partOf(RegionId region) {
     return merged.partOf(region).flatMap(this::region).map(RegionHost::descriptor);
   }
@@ -389,7 +396,10 @@ public final class StoreEngine implements AutoCloseable {
     return Collections.unmodifiableCollection(hosts.values());
   }
 
-  /** Returns the ids of all replicas on this store by region, including those that wait for a snapshot. */
+  /**
+   * Returns the ids of all replicas on this store by region, including those that wait for a
+   * snapshot.
+   */
   public Map<RegionId, Long> held() {
     return life.held();
   }
@@ -447,7 +457,9 @@ public final class StoreEngine implements AutoCloseable {
     return readRounds;
   }
 
-  /** Starts to use the stored formats that the cluster's feature level allows. Blocks on disk I/O. */
+  /**
+   * Starts to use the stored formats that the cluster's feature level allows. Blocks on disk I/O.
+   */
   public void useFormatsOf(long featureLevel) {
     if (featureLevel >= Protocol.SEGMENTED_LOG) {
       database.useSegments();

@@ -24,7 +24,8 @@ import java.time.Duration;
  * @param merges limits for merges
  * @param leases limits for leases
  * @param watch limits for watches
- * @param resolveEvery interval at which each led region determines a resolved revision without a request
+ * @param resolveEvery interval at which each led region determines a resolved revision without a
+ *     request
  */
 public record StoreEngineConfig(
     RegionHostConfig region,

@@ -9,8 +9,8 @@ import io.quorate.region.storage.SharedStore;
 import java.time.Duration;
 
 /**
- * Measures what holds the store's writes back: the backlog of its compactions, for its {@link WriteThrottle}, and the memory of its
- * leases and locks. Has its own thread. Thread-safe.
+ * Measures what holds the store's writes back: the backlog of its compactions, for its
+ * {@link WriteThrottle}, and the memory of its leases and locks. Has its own thread. Thread-safe.
  */
 final class ThrottleLoop implements AutoCloseable {
   private static final long PERIOD_MILLIS = 500;

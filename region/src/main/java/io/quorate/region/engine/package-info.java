@@ -1,4 +1,7 @@
-/** All regions of one store. {@link StoreEngine} opens the database and runs the threads that they share. */
+/**
+ * All regions of one store. {@link StoreEngine} opens the database and runs the threads that they
+ * share.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.engine;

@@ -5,12 +5,13 @@ import java.time.Duration;
 /**
  * Limits for garbage collection on one store.
  *
- * @param recordsPerSecond number of checked index entries and versions per second, over all regions, in addition to twice the
- *     rate of writes
+ * @param recordsPerSecond number of checked index entries and versions per second, over all
+ *     regions, in addition to twice the rate of writes
  * @param recordsPerStep number of records after which the next region continues
  * @param floorsPerSecond maximum number of proposed GC safe points per second, over all led regions
  * @param tick interval between two rounds of work
- * @param compactAfter minimum number of removed versions before a region's files are compacted, unless the files are large
+ * @param compactAfter minimum number of removed versions before a region's files are compacted,
+ *     unless the files are large
  */
 public record CleaningLimits(
     int recordsPerSecond,
@@ -34,11 +35,12 @@ public record CleaningLimits(
   }
 
   /**
-   * Returns whether a region's files should be compacted: when at least half of their versions are removed. So the cost
-   * of compactions is proportional to the writes, however long the history is. The files are at most twice as large as
-   * their content.
+   * Returns whether a region's files should be compacted: when at least half of their versions are
+   * removed. So the cost of compactions is proportional to the writes, however long the history is.
+   * The files are at most twice as large as their content.
    *
-   * @param removed removed versions that are still in the files; with many writes, RocksDB drops most of them itself
+   * @param removed removed versions that are still in the files; with many writes, RocksDB drops
+   *     most of them itself
    * @param versions all versions in the files, including the removed ones
    */
   boolean isWorthRewriting(long removed, long versions, long fileBytes) {
@@ -50,7 +52,10 @@ public record CleaningLimits(
     return removed >= compactAfter || (removed > 0 && fileBytes >= LARGE_FILE_BYTES);
   }
 
-  /** Returns the number of records to check in a tick. Garbage collection is faster than the writes, so it catches up. */
+  /**
+   * Returns the number of records to check in a tick. Garbage collection is faster than the writes,
+   * so it catches up.
+   */
   double recordsPerTick(long writtenSinceLastTick) {
     return recordsPerSecond * (tick.toNanos() / 1e9) + 2.0 * writtenSinceLastTick;
   }

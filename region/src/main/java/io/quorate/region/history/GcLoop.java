@@ -21,21 +21,24 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Removes old versions from a store's regions. Proposes GC safe points for the regions led here, deletes versions below
- * them, and compacts files. All regions take turns at a limited rate, which rises with the rate of writes. Also builds
- * the index of newest versions.
+ * Removes old versions from a store's regions. Proposes GC safe points for the regions led here,
+ * deletes versions below them, and compacts files. All regions take turns at a limited rate, which
+ * rises with the rate of writes. Also builds the index of newest versions.
  *
  * <p>Runs on a thread of its own; target and progress are thread-safe.
  */
 public final class GcLoop implements AutoCloseable {
 
   /**
-   * Factor by which the tick is longer while there is nothing to remove, so that an idle store needs almost no
-   * processor time.
+   * Factor by which the tick is longer while there is nothing to remove, so that an idle store
+   * needs almost no processor time.
    */
   private static final int IDLE_TICK_FACTOR = 5;
 
-  /** An idle store checks about so many replicas per tick, by skipping ticks. A new target ends that at once. */
+  /**
+   * An idle store checks about so many replicas per tick, by skipping ticks. A new target ends that
+   * at once.
+   */
   private static final int IDLE_REPLICAS_PER_TICK = 50;
 
   /** Garbage of a region that is not worth a compaction even on a full disk. */
@@ -54,7 +57,10 @@ public final class GcLoop implements AutoCloseable {
     }
   }
 
-  /** State of a replica without removable versions. It is checked again when one of the values has changed. */
+  /**
+   * State of a replica without removable versions. It is checked again when one of the values has
+   * changed.
+   */
   private record Seen(long gcSafePoint, long epochVersion, long dataMark) {
     static Seen of(GcReplica region) {
       return new Seen(region.floor(), region.descriptor().epoch().version(), region.dataMark());
@@ -131,7 +137,10 @@ public final class GcLoop implements AutoCloseable {
     target.accumulateAndGet(revision, Math::max);
   }
 
-  /** Sets the GC safe points of the other namespaces than {@code default}. A missing one keeps all versions. Thread-safe. */
+  /**
+   * Sets the GC safe points of the other namespaces than {@code default}. A missing one keeps all
+   * versions. Thread-safe.
+   */
   public void targets(Map<Integer, Long> byNamespace) {
     namespaceTargets = Map.copyOf(byNamespace);
   }
@@ -141,7 +150,9 @@ public final class GcLoop implements AutoCloseable {
     return namespacesSettled;
   }
 
-  /** The unused region was split off {@code default}, and may still hold a part of its change index. */
+  /**
+   * The unused region was split off {@code default}, and may still hold a part of its change index.
+   */
   private static int namespace(GcReplica region) {
     KeyRange range = region.descriptor().range();
     return NamespaceKeys.isUnused(range) ? NamespaceKeys.DEFAULT : NamespaceKeys.of(range);

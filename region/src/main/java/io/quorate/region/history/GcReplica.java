@@ -16,19 +16,28 @@ public interface GcReplica {
 
   long lastStamp();
 
-  /** Returns a value that changes whenever data was added or removed by something other than a command. */
+  /**
+   * Returns a value that changes whenever data was added or removed by something other than a
+   * command.
+   */
   long dataMark();
 
-  /** Estimates the number of versions in the region's files, including removed ones. May briefly block on disk I/O. */
+  /**
+   * Estimates the number of versions in the region's files, including removed ones. May briefly
+   * block on disk I/O.
+   */
   long approximateVersions();
 
   /**
-   * Proposes a GC safe point. Ignored while another proposal is in progress. The result is visible only in the safe
-   * point.
+   * Proposes a GC safe point. Ignored while another proposal is in progress. The result is visible
+   * only in the safe point.
    */
   void advanceFloor(long to);
 
-  /** Starts a pass up to the GC safe point if there is something to remove. May briefly block on disk I/O. */
+  /**
+   * Starts a pass up to the GC safe point if there is something to remove. May briefly block on
+   * disk I/O.
+   */
   Optional<GcPass> clean();
 
   /** Starts to index the newest versions if some are not indexed yet. May briefly block. */

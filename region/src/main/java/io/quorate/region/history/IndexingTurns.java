@@ -11,17 +11,26 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Indexes the newest versions of a store's replicas, one replica after the other. Not thread-safe. Blocks on disk I/O. */
+/**
+ * Indexes the newest versions of a store's replicas, one replica after the other. Not thread-safe.
+ * Blocks on disk I/O.
+ */
 final class IndexingTurns {
   private static final Logger LOG = LoggerFactory.getLogger(IndexingTurns.class);
 
   /** Number of keys in one step. Apply of the region waits while their heads are written. */
   private static final int STEP_KEYS = 512;
 
-  /** Steps in one tick of garbage collection. The pause after the tick leaves most of the time to requests. */
+  /**
+   * Steps in one tick of garbage collection. The pause after the tick leaves most of the time to
+   * requests.
+   */
   private static final int STEPS_PER_TICK = 8;
 
-  /** Size of the moved versions from which the files of a replica are compacted after its conversion. */
+  /**
+   * Size of the moved versions from which the files of a replica are compacted after its
+   * conversion.
+   */
   private static final long REWRITE_BYTES = 16 << 20;
 
   private record Turn(RegionId region, HeadIndexer indexer) {}

@@ -1,4 +1,7 @@
-/** Garbage collection: the GC safe points of regions, which follow PD's, and the removal of older versions. */
+/**
+ * Garbage collection: the GC safe points of regions, which follow PD's, and the removal of older
+ * versions.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.history;

@@ -5,7 +5,8 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 
 /**
- * Entry of the index of keys with a time to live. A write that keeps the deadline does not change it.
+ * Entry of the index of keys with a time to live. A write that keeps the deadline does not change
+ * it.
  *
  * @param modRevision revision of the write that started the time
  * @param restoredAt revision of the command that restored the version; 0 if a client wrote it

@@ -17,7 +17,10 @@ import java.util.List;
 public record KeyRanges(List<KeyRange> ranges) {
   public static final KeyRanges NONE = new KeyRanges(List.of());
 
-  /** Maximum number of ranges. Beyond it the first ranges are combined, and the set grows by the keys between them. */
+  /**
+   * Maximum number of ranges. Beyond it the first ranges are combined, and the set grows by the
+   * keys between them.
+   */
   public static final int MAX_RANGES = 256;
 
   public KeyRanges {

@@ -5,7 +5,9 @@ import io.quorate.region.mvcc.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One change of a region's lease records. Written together with the mutations of the same command. */
+/**
+ * One change of a region's lease records. Written together with the mutations of the same command.
+ */
 public sealed interface LeaseChange {
   /** Returns the lease id; 0 for an {@link Expiry}. */
   long lease();

@@ -6,11 +6,13 @@ import java.util.function.Consumer;
 /**
  * Limits for leases.
  *
- * @param minTtlSeconds minimum TTL; lower requests are raised to it, so that a lease survives an election
- * @param checkpointEvery interval after which the remaining time of a lease without keep-alives is recorded in the log;
- *     leases with a shorter TTL have no checkpoints
+ * @param minTtlSeconds minimum TTL; lower requests are raised to it, so that a lease survives an
+ *     election
+ * @param checkpointEvery interval after which the remaining time of a lease without keep-alives is
+ *     recorded in the log; leases with a shorter TTL have no checkpoints
  * @param maxNotes maximum number of checkpoints in one log entry
- * @param expiriesPerSecond maximum number of leases that one store lets expire per second; the others wait
+ * @param expiriesPerSecond maximum number of leases that one store lets expire per second; the
+ *     others wait
  * @param grace additional time for every lease when its owner region gets a new leader
  * @param maxIds maximum number of leases in one keep-alive, or in one page of a list
  * @param maxRegistering maximum number of pending lease registrations of one region

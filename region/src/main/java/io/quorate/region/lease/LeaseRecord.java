@@ -7,13 +7,14 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 
 /**
- * Record of a lease in its owner region. Part of the replicated state. An id may be granted again, so the id and the
- * grant revision together identify a lease. Immutable.
+ * Record of a lease in its owner region. Part of the replicated state. An id may be granted again,
+ * so the id and the grant revision together identify a lease. Immutable.
  *
  * @param id any number except 0
  * @param grantRevision revision of the grant
  * @param ttl granted TTL in seconds
- * @param remaining remaining seconds at the last checkpoint; 0 means no checkpoint, so the full TTL applies
+ * @param remaining remaining seconds at the last checkpoint; 0 means no checkpoint, so the full TTL
+ *     applies
  * @param revoking whether the lease has ended and its keys are being deleted
  * @param ranges ranges that may contain keys of the lease
  */
@@ -21,12 +22,18 @@ public record LeaseRecord(
     long id, long grantRevision, long ttl, long remaining, boolean revoking, KeyRanges ranges) {
   private static final int FORMAT = 1;
 
-  /** Returns the position of the lease among the keys of its namespace. The region that contains it is the owner region. */
+  /**
+   * Returns the position of the lease among the keys of its namespace. The region that contains it
+   * is the owner region.
+   */
   public static Bytes key(long id) {
     return Bytes.wrap(new ByteWriter(Long.BYTES).putLong(id).toByteArray());
   }
 
-  /** Returns the position of the lease in the namespace of a region. Equal ids of two namespaces have different positions. */
+  /**
+   * Returns the position of the lease in the namespace of a region. Equal ids of two namespaces
+   * have different positions.
+   */
   public static Bytes key(KeyRange region, long id) {
     return NamespaceKeys.prefix(NamespaceKeys.of(region)).concat(key(id));
   }

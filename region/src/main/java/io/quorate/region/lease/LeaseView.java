@@ -18,8 +18,8 @@ public interface LeaseView {
   Registration registration(long lease);
 
   /**
-   * Returns keys of the range that are indexed under the lease, in key order. The newest version of a key decides
-   * whether it is still attached.
+   * Returns keys of the range that are indexed under the lease, in key order. The newest version of
+   * a key decides whether it is still attached.
    */
   List<Bytes> keys(long lease, KeyRange range, int limit);
 

@@ -49,7 +49,9 @@ public final class PendingLeases implements LeaseView {
     }
   }
 
-  /** Returns by how much the changes raise the number of owned leases; negative if they lower it. */
+  /**
+   * Returns by how much the changes raise the number of owned leases; negative if they lower it.
+   */
   public int ownedGrowth() {
     return ownedGrowth;
   }

@@ -5,8 +5,8 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 
 /**
- * Record of a lease in a region with keys under it. It is live, or the end record that remains after the keys were
- * deleted. Immutable.
+ * Record of a lease in a region with keys under it. It is live, or the end record that remains
+ * after the keys were deleted. Immutable.
  *
  * @param lease lease id
  * @param grantRevision grant revision of the lease
@@ -30,17 +30,17 @@ public record Registration(long lease, long grantRevision, long revokedAt, KeyRa
   }
 
   /**
-   * Returns whether this is an end record that must still refuse late registrations, because the GC safe point has not
-   * passed it.
+   * Returns whether this is an end record that must still refuse late registrations, because the GC
+   * safe point has not passed it.
    */
   public boolean isMark(long gcSafePoint) {
     return revokedAt > gcSafePoint;
   }
 
   /**
-   * Combines the registrations of two regions that are merged. An end record replaces a live registration of the same
-   * lease: it proves that the lease is being revoked. The revocation still reaches the keys of the live registration,
-   * since the owner region has recorded their range.
+   * Combines the registrations of two regions that are merged. An end record replaces a live
+   * registration of the same lease: it proves that the lease is being revoked. The revocation still
+   * reaches the keys of the live registration, since the owner region has recorded their range.
    */
   public static Registration unite(Registration left, Registration right) {
     if (left.grantRevision != right.grantRevision) {

@@ -5,16 +5,16 @@ import java.time.Duration;
 /**
  * Limits for moving replicas.
  *
- * @param promoteLag maximum number of entries that a learner may lag behind the leader to be promoted; replicas that
- *     lag more are reported to PD as pending
+ * @param promoteLag maximum number of entries that a learner may lag behind the leader to be
+ *     promoted; replicas that lag more are reported to PD as pending
  * @param replicaDownAfter time without a response after which a replica is reported to PD as down
  * @param handoverPause maximum time for which writes are delayed during a leadership transfer
- * @param missingReplicaDelay how long a leader must request a missing replica before an empty one is created; a split
- *     may create it meanwhile
- * @param asksRemembered maximum number of regions whose requests for a missing replica are tracked at a time; others
- *     must be requested again
- * @param installRetries maximum number of retries of a failed snapshot installation per region, in the life of the
- *     process; afterwards the replica stays stopped, and the disk should be checked
+ * @param missingReplicaDelay how long a leader must request a missing replica before an empty one
+ *     is created; a split may create it meanwhile
+ * @param asksRemembered maximum number of regions whose requests for a missing replica are tracked
+ *     at a time; others must be requested again
+ * @param installRetries maximum number of retries of a failed snapshot installation per region, in
+ *     the life of the process; afterwards the replica stays stopped, and the disk should be checked
  */
 public record MoveLimits(
     long promoteLag,

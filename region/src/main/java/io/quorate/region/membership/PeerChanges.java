@@ -1,5 +1,6 @@
 package io.quorate.region.membership;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
@@ -23,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the replicas of one region. Allows one change at a time, of one peer, for the epoch for which it was planned.
- * Thread-safe; never blocks.
+ * Changes the replicas of one region. Allows one change at a time, of one peer, for the epoch for
+ * which it was planned. Thread-safe; never blocks.
  */
 public final class PeerChanges {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChanges.class);
@@ -109,9 +110,9 @@ public final class PeerChanges {
   }
 
   /**
-   * Proposes an entry that forbids membership changes, while no change is in progress. If its outcome is unknown, no
-   * change can start before a later entry of the same term was applied. By then the first entry was applied, too, or
-   * never will be.
+   * Proposes an entry that forbids membership changes, while no change is in progress. If its
+   * outcome is unknown, no change can start before a later entry of the same term was applied. By
+   * then the first entry was applied, too, or never will be.
    */
   public CompletableFuture<EntryResult> propose(byte[] entry, long term) {
     if (term == unknownIn || !changing.compareAndSet(false, true)) {
@@ -128,7 +129,7 @@ public final class PeerChanges {
 
   private void settle(long term) {
     byte[] nothing = LogCodec.encode(LogCommands.of(store.descriptor().epoch(), List.of()));
-    var unused = raft.propose(nothing, term).whenComplete((result, failure) -> {
+    Futures.onComplete(raft.propose(nothing, term), (result, failure) -> {
       if (LogFailures.isUnknown(failure)) {
         // Forbid membership changes for the rest of this term.
         blockedInTerm = term;
@@ -154,7 +155,10 @@ public final class PeerChanges {
     return CompletableFuture.failedFuture(new LogException(kind, reason));
   }
 
-  /** Returns the time since the replica on a store last responded; zero if this replica is not the leader. */
+  /**
+   * Returns the time since the replica on a store last responded; zero if this replica is not the
+   * leader.
+   */
   public Duration silenceOf(StoreId store) {
     return raft.progress().stream()
         .filter(other -> other.replica().store() == store.value())

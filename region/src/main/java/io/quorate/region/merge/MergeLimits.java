@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * Limits for the time in which a merge may block a region.
  *
- * @param patience time after which the left region's leader aborts a merge if not all replicas of the right region are
- *     frozen
+ * @param patience time after which the left region's leader aborts a merge if not all replicas of
+ *     the right region are frozen
  * @param askEvery interval at which stores without a response are asked again
  */
 public record MergeLimits(Duration patience, Duration askEvery) {

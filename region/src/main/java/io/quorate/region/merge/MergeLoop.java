@@ -1,5 +1,6 @@
 package io.quorate.region.merge;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
@@ -24,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the merges of one store's regions. The leader of the left region requests the freeze of the right one, then
- * commits or aborts. The leader of the right region freezes it, and thaws it after an abort. Every store reports what
- * its replicas have on disk. All state in memory may be lost at any time. Thread-safe. Works on the executor, one task
- * at a time.
+ * Drives the merges of one store's regions. The leader of the left region requests the freeze of
+ * the right one, then commits or aborts. The leader of the right region freezes it, and thaws it
+ * after an abort. Every store reports what its replicas have on disk. All state in memory may be
+ * lost at any time. Thread-safe. Works on the executor, one task at a time.
  */
 public final class MergeLoop {
   private static final Logger LOG = LoggerFactory.getLogger(MergeLoop.class);
@@ -75,8 +76,8 @@ public final class MergeLoop {
   }
 
   /**
-   * Starts a merge if this store leads the left region. After its first log entry the merge continues by itself.
-   * Thread-safe.
+   * Starts a merge if this store leads the left region. After its first log entry the merge
+   * continues by itself. Thread-safe.
    */
   public CompletableFuture<MergeState> begin(
       RegionId left, RegionEpoch expected, RegionDescriptor right) {
@@ -101,8 +102,8 @@ public final class MergeLoop {
   }
 
   /**
-   * Called when a region was frozen on this store. Reports it to the other stores, so that they need not request it.
-   * Thread-safe.
+   * Called when a region was frozen on this store. Reports it to the other stores, so that they
+   * need not request it. Thread-safe.
    */
   public void frozen(RegionId right, MergeState.Frozen by) {
     later(() -> storeContext.region(right).ifPresent(host -> {
@@ -228,9 +229,9 @@ public final class MergeLoop {
     RegionId id = region.descriptor().id();
     if (proposing.add(id)) {
       // Bypass the limit, since this task must not be dropped. There is at most one per region.
-      var unused = region
-          .merge(step)
-          .whenComplete((done, failure) -> execute(() -> {
+      Futures.onComplete(
+          region.merge(step),
+          (done, failure) -> execute(() -> {
             proposing.remove(id);
             if (failure != null) {
               LOG.info(
@@ -301,8 +302,8 @@ public final class MergeLoop {
   }
 
   /**
-   * Returns whether the left region has aborted the merge. If it was merged itself since then, its successor knows
-   * this.
+   * Returns whether the left region has aborted the merge. If it was merged itself since then, its
+   * successor knows this.
    */
   private boolean isAborted(MergeMessage message) {
     return storeContext
@@ -353,8 +354,8 @@ public final class MergeLoop {
   }
 
   /**
-   * Returns whether the local left replica has applied the {@code Prepare} and the local right one the {@code Freeze}.
-   * If so, makes both durable.
+   * Returns whether the local left replica has applied the {@code Prepare} and the local right one
+   * the {@code Freeze}. If so, makes both durable.
    */
   private boolean isFrozen(MergeMessage message) {
     boolean started = isBegun(message);

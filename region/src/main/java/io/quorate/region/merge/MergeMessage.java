@@ -7,7 +7,8 @@ import io.quorate.region.mvcc.ByteWriter;
 import java.util.List;
 
 /**
- * Message between stores about a merge. Messages decide nothing. They may be lost, late or duplicated.
+ * Message between stores about a merge. Messages decide nothing. They may be lost, late or
+ * duplicated.
  *
  * @param kind type of the message
  * @param left region whose log decides the merge
@@ -25,14 +26,18 @@ record MergeMessage(Kind kind, RegionId left, long generation, RegionId right, R
   /** Type of a message. */
   enum Kind {
     /**
-     * From the left region's leader: has this store applied the {@code Prepare}, and does it have the right replica?
+     * From the left region's leader: has this store applied the {@code Prepare}, and does it have
+     * the right replica?
      */
     ARE_YOU_READY,
     /** Confirms ARE_YOU_READY. */
     READY,
     /** From the left region's leader: freeze the right region and confirm it. */
     FREEZE,
-    /** Confirms that the {@code Prepare} and the {@code Freeze} are applied and durable on this store. */
+    /**
+     * Confirms that the {@code Prepare} and the {@code Freeze} are applied and durable on this
+     * store.
+     */
     FROZEN,
     /** From the right region's leader: has the left region's log decided the merge? */
     HOW_DID_IT_END,
@@ -60,7 +65,8 @@ record MergeMessage(Kind kind, RegionId left, long generation, RegionId right, R
   /**
    * Decodes a message.
    *
-   * @throws IllegalStateException if it is corrupt, or has a format that this build does not support
+   * @throws IllegalStateException if it is corrupt, or has a format that this build does not
+   *     support
    */
   static MergeMessage decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes, "merge message").checkWhole();

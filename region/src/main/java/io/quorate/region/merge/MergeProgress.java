@@ -8,13 +8,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Progress of one merge at the left region's leader. Determines the next step. It may be lost at any time, and two
- * leaders may track the same merge: only the first decision in the left log counts. Pure.
+ * Progress of one merge at the left region's leader. Determines the next step. It may be lost at
+ * any time, and two leaders may track the same merge: only the first decision in the left log
+ * counts. Pure.
  *
  * @param merge pending merge in the left region's log
  * @param ready stores that have applied the {@code Prepare} and have the right replica
- * @param confirmed stores with the {@code Prepare} and the {@code Freeze} on disk; this remains true until the merge is
- *     decided
+ * @param confirmed stores with the {@code Prepare} and the {@code Freeze} on disk; this remains
+ *     true until the merge is decided
  * @param sinceNanos time at which this leader started to track the merge
  */
 record MergeProgress(

@@ -1,5 +1,6 @@
 package io.quorate.region.merge;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.EntryResult;
@@ -12,8 +13,8 @@ import io.quorate.region.storage.RegionStore;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Proposes the steps of merges to one region's log. Steps that forbid membership changes are rejected while one is in
- * progress. Runs on the region's mailbox.
+ * Proposes the steps of merges to one region's log. Steps that forbid membership changes are
+ * rejected while one is in progress. Runs on the region's mailbox.
  */
 public final class MergeProposer {
   private final ReplicatedLog<EntryResult> raft;
@@ -40,7 +41,7 @@ public final class MergeProposer {
     boolean blocks = step instanceof MergeStep.Prepare || step instanceof MergeStep.Freeze;
     CompletableFuture<EntryResult> proposed =
         blocks ? changes.propose(entry, term) : raft.propose(entry, term);
-    var unused = proposed.whenComplete((result, failure) -> {
+    Futures.onComplete(proposed, (result, failure) -> {
       if (result == null) {
         done.completeExceptionally(LogFailures.unwrap(failure));
       } else {
@@ -49,7 +50,10 @@ public final class MergeProposer {
     });
   }
 
-  /** Returns whether the step was, or would be, successful. Otherwise fails the future with the reason. */
+  /**
+   * Returns whether the step was, or would be, successful. Otherwise fails the future with the
+   * reason.
+   */
   private static boolean reportOutcome(
       Outcome outcome, CompletableFuture<Outcome.Merge> done, boolean isFinal) {
     if (outcome instanceof Outcome.Merge merge) {

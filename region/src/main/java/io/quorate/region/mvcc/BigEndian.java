@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Reads and writes big-endian numbers in byte arrays. The bytes of non-negative numbers sort in the order of the
- * numbers. Stateless.
+ * Reads and writes big-endian numbers in byte arrays. The bytes of non-negative numbers sort in the
+ * order of the numbers. Stateless.
  */
 public final class BigEndian {
   private static final VarHandle LONG =

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * Reads what {@link ByteWriter} wrote. Invalid data causes an {@link IllegalStateException} that names the record. Not
- * thread-safe.
+ * Reads what {@link ByteWriter} wrote. Invalid data causes an {@link IllegalStateException} that
+ * names the record. Not thread-safe.
  */
 public final class ByteReader {
   private final byte[] buffer;
@@ -49,7 +49,8 @@ public final class ByteReader {
   }
 
   /**
-   * Verifies the checksum of the whole record. Excludes the checksum, which is the last four bytes, from later reads.
+   * Verifies the checksum of the whole record. Excludes the checksum, which is the last four bytes,
+   * from later reads.
    */
   public ByteReader checkWhole() {
     need(4);
@@ -61,7 +62,10 @@ public final class ByteReader {
     return this;
   }
 
-  /** Reads the checksum at the current position and verifies it over the bytes from {@code from} to there. */
+  /**
+   * Reads the checksum at the current position and verifies it over the bytes from {@code from} to
+   * there.
+   */
   public void checkFrom(int from) {
     int here = at;
     if (takeInt() != Checksums.of(buffer, from, here)) {
@@ -100,7 +104,8 @@ public final class ByteReader {
   }
 
   /**
-   * Reads a number of elements. Each element takes at least one byte, so a count above the remaining length is corrupt.
+   * Reads a number of elements. Each element takes at least one byte, so a count above the
+   * remaining length is corrupt.
    */
   public int takeCount() {
     long count = takeVarint();

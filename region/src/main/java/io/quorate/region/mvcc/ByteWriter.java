@@ -5,7 +5,8 @@ import io.quorate.model.Bytes;
 import java.util.Arrays;
 
 /**
- * Appends numbers and bytes to a growing array. Storage records and log entries are encoded with it. Not thread-safe.
+ * Appends numbers and bytes to a growing array. Storage records and log entries are encoded with
+ * it. Not thread-safe.
  */
 public final class ByteWriter {
   private byte[] buffer;
@@ -42,7 +43,8 @@ public final class ByteWriter {
   }
 
   /**
-   * Appends a variable-length number: seven bits per byte, least significant first. A negative number takes ten bytes.
+   * Appends a variable-length number: seven bits per byte, least significant first. A negative
+   * number takes ten bytes.
    */
   public ByteWriter putVarint(long value) {
     ensureCapacity(10);
@@ -63,7 +65,10 @@ public final class ByteWriter {
     return this;
   }
 
-  /** Like {@link #putRaw}, for a value that only a checksum follows. Grows exactly, so that {@link #toByteArray} need not copy it again. */
+  /**
+   * Like {@link #putRaw}, for a value that only a checksum follows. Grows exactly, so that
+   * {@link #toByteArray} need not copy it again.
+   */
   public ByteWriter putLast(Bytes value) {
     buffer = Arrays.copyOf(buffer, length + value.length() + Integer.BYTES);
     return putRaw(value);

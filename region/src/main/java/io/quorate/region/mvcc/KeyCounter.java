@@ -1,6 +1,9 @@
 package io.quorate.region.mvcc;
 
-/** Counts the live keys of a range as of a revision; can stop and go on later. Used by one thread at a time. */
+/**
+ * Counts the live keys of a range as of a revision; can stop and go on later. Used by one thread at
+ * a time.
+ */
 public interface KeyCounter {
   /**
    * Counts on.

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Collects one page in key order. Counts the keys of the range unless the query skips the count. Not thread-safe. */
+/**
+ * Collects one page in key order. Counts the keys of the range unless the query skips the count.
+ * Not thread-safe.
+ */
 final class KeyOrderCollector implements RangeCollector {
   private final RangeQuery query;
   private final MvccReader.Bounds bounds;

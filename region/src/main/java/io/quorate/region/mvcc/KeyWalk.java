@@ -3,11 +3,14 @@ package io.quorate.region.mvcc;
 import io.quorate.model.Bytes;
 
 /**
- * Iterates over keys in ascending order, each with its newest version at or below a revision. Not thread-safe. Must be
- * closed.
+ * Iterates over keys in ascending order, each with its newest version at or below a revision. Not
+ * thread-safe. Must be closed.
  */
 public interface KeyWalk extends AutoCloseable {
-  /** Moves to the next key. Returns false at the end; no method but {@link #close} may be called after that. */
+  /**
+   * Moves to the next key. Returns false at the end; no method but {@link #close} may be called
+   * after that.
+   */
   boolean next();
 
   /** Returns the current key. */

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads ranges with etcd's semantics (etcd server/etcdserver/txn/range.go): filter, sort, then limit. The count ignores
- * all three. Stateless.
+ * Reads ranges with etcd's semantics (etcd server/etcdserver/txn/range.go): filter, sort, then
+ * limit. The count ignores all three. Stateless.
  */
 public final class MvccReader {
   private MvccReader() {}
@@ -15,7 +15,8 @@ public final class MvccReader {
    * Limits the size of a result.
    *
    * @param bytes maximum sum of {@link KeyVersion#weight()}
-   * @param cut whether a result in key order may end at the limit with {@code more} set; otherwise the read fails
+   * @param cut whether a result in key order may end at the limit with {@code more} set; otherwise
+   *     the read fails
    */
   public record Bounds(long bytes, boolean cut) {}
 
@@ -23,7 +24,8 @@ public final class MvccReader {
    * Reads a range at a revision.
    *
    * @param revision revision to read at; replaces the revision of the query
-   * @return empty if the result exceeds the bounds and must not be truncated; sorted results are never truncated
+   * @return empty if the result exceeds the bounds and must not be truncated; sorted results are
+   *     never truncated
    */
   public static Optional<RangeResult> range(
       VersionSource source, RangeQuery query, long revision, Bounds bounds) {

@@ -16,19 +16,22 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows versions that are not written yet on top of another source. Not thread-safe. Every scan must end before the
- * next {@link #add}.
+ * Shows versions that are not written yet on top of another source. Not thread-safe. Every scan
+ * must end before the next {@link #add}.
  */
 public final class PendingVersions implements VersionSource {
   private final VersionSource base;
   private final Map<Bytes, Pending> byKey = new HashMap<>();
   /**
-   * The pending versions in key order. Created by the first scan and then kept current; null before, since most batches
-   * never walk.
+   * The pending versions in key order. Created by the first scan and then kept current; null
+   * before, since most batches never walk.
    */
   private @Nullable TreeMap<Bytes, Pending> inOrder;
 
-  /** Numbered by their position. Their tombstones are shown with the first sub-revision of the deletion. */
+  /**
+   * Numbered by their position. Their tombstones are shown with the first sub-revision of the
+   * deletion.
+   */
   private final List<BulkDeletion> deletions = new ArrayList<>(0);
 
   public PendingVersions(VersionSource base) {
@@ -44,12 +47,17 @@ public final class PendingVersions implements VersionSource {
     }
   }
 
-  /** Deletes the keys of a range that are live now. Its revision must not be below any of theirs. */
+  /**
+   * Deletes the keys of a range that are live now. Its revision must not be below any of theirs.
+   */
   public void add(BulkDeletion deletion) {
     deletions.add(deletion);
   }
 
-  /** Returns the bulk deletions in the order in which they were added. Their position is their number. */
+  /**
+   * Returns the bulk deletions in the order in which they were added. Their position is their
+   * number.
+   */
   public List<BulkDeletion> deletions() {
     return Collections.unmodifiableList(deletions);
   }
@@ -72,7 +80,10 @@ public final class PendingVersions implements VersionSource {
         : Optional.empty();
   }
 
-  /** Returns the newest version that was added for the key up to the revision; null if there is none. Ignores bulk deletions. */
+  /**
+   * Returns the newest version that was added for the key up to the revision; null if there is
+   * none. Ignores bulk deletions.
+   */
   public @Nullable Version added(Bytes key, long revision) {
     Pending pending = visible(byKey.get(key), revision, deletions.size());
     return pending == null ? null : pending.version;
@@ -106,7 +117,10 @@ public final class PendingVersions implements VersionSource {
     return at(key, revision, deletions.size());
   }
 
-  /** @param upTo number of the bulk deletion before which the state is shown; the same in the methods below */
+  /**
+   * @param upTo number of the bulk deletion before which the state is shown; the same in the
+   *     methods below
+   */
   private Version at(Bytes key, long revision, int upTo) {
     Pending pending = visible(byKey.get(key), revision, upTo);
     Version version = pending == null ? base.at(key, revision) : pending.version;
@@ -131,7 +145,10 @@ public final class PendingVersions implements VersionSource {
         .toArray();
   }
 
-  /** Returns the tombstone of the first of these deletions that follows a live version; null if none does. */
+  /**
+   * Returns the tombstone of the first of these deletions that follows a live version; null if none
+   * does.
+   */
   private @Nullable Version tombstone(Bytes key, @Nullable Pending pending, int[] numbers) {
     for (int number : numbers) {
       BulkDeletion deletion = deletions.get(number);
@@ -192,7 +209,8 @@ public final class PendingVersions implements VersionSource {
       Version version, int deletionsBefore, @Nullable Pending older) {}
 
   /**
-   * Merges the pending versions with a scan of the base. A pending version hides the base's version of the same key.
+   * Merges the pending versions with a scan of the base. A pending version hides the base's version
+   * of the same key.
    */
   private static final class Merge implements KeyWalk {
     private final Iterator<Map.Entry<Bytes, Pending>> pending;

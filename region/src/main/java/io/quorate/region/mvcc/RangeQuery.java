@@ -4,7 +4,8 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 
 /**
- * Parameters of a range read, with etcd's semantics: filter, then sort, then limit. The count ignores all three.
+ * Parameters of a range read, with etcd's semantics: filter, then sort, then limit. The count
+ * ignores all three.
  *
  * @param range range of user keys
  * @param revision revision to read at; 0 means the newest
@@ -17,7 +18,8 @@ import io.quorate.model.KeyRange;
  * @param maxMod maximum mod revision; 0 disables the filter
  * @param minCreate minimum create revision; 0 disables the filter
  * @param maxCreate maximum create revision; 0 disables the filter
- * @param pageBytes size in bytes at which a page in key order ends; 0 applies only the reader's bounds
+ * @param pageBytes size in bytes at which a page in key order ends; 0 applies only the reader's
+ *     bounds
  * @param skipCount whether to omit the count, so that a read may stop early
  */
 public record RangeQuery(

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One range read that can pause between two keys, so that a long read shares its thread with short ones. It shows the
- * state at its revision. Keys that are only counted are left to the source's {@link KeyCounter}. Not thread-safe. Must
- * be closed.
+ * One range read that can pause between two keys, so that a long read shares its thread with short
+ * ones. It shows the state at its revision. Keys that are only counted are left to the source's
+ * {@link KeyCounter}. Not thread-safe. Must be closed.
  */
 public final class RangeReading implements AutoCloseable {
   private final VersionSource source;

@@ -15,9 +15,11 @@ public record RangeSize(long keys, long weight, long peak) {
   private record Candidate(KeyVersion sortKey, long weight, long shownWeight) {}
 
   /**
-   * Measures a read that returns keys. Only a sorted read with a limit keeps its candidates in memory.
+   * Measures a read that returns keys. Only a sorted read with a limit keeps its candidates in
+   * memory.
    *
-   * @param maxBytes the peak above which the read is given up; the other numbers are then incomplete
+   * @param maxBytes the peak above which the read is given up; the other numbers are then
+   *     incomplete
    */
   public static RangeSize measure(
       VersionSource source, RangeQuery query, long revision, long maxBytes) {

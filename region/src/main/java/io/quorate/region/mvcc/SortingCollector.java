@@ -13,7 +13,10 @@ final class SortingCollector implements RangeCollector {
   private final long maxBytes;
   private final long limit;
   private final Comparator<KeyVersion> order;
-  /** The items kept so far. The last one in sort order is at the head, so that a better item replaces it. */
+  /**
+   * The items kept so far. The last one in sort order is at the head, so that a better item
+   * replaces it.
+   */
   private final PriorityQueue<KeyVersion> kept;
 
   private long bytes;

@@ -4,8 +4,8 @@ import io.quorate.model.Bytes;
 import java.util.Optional;
 
 /**
- * One version of a key: a value or a tombstone. A key without versions has {@link #NONE}, whose numbers are those that
- * etcd returns for an absent key.
+ * One version of a key: a value or a tombstone. A key without versions has {@link #NONE}, whose
+ * numbers are those that etcd returns for an absent key.
  *
  * @param modRevision revision of the write; 0 only for {@link #NONE}
  * @param sub position of the operation within the revision, from 0

@@ -5,13 +5,14 @@ import io.quorate.model.Keyspace;
 import java.util.Arrays;
 
 /**
- * Encodes the storage key of a version: {@code keyspace ‖ user key, 00 as 00 FF ‖ 00 01 ‖ zeros up to 32 bytes ‖
- * ~revision ‖ ~(sub, tombstone)}. In byte order keys ascend, and the versions of one key go from newest to oldest.
- * Stateless.
+ * Encodes the storage key of a version: {@code keyspace ‖ user key, 00 as 00 FF ‖ 00 01 ‖ zeros up
+ * to 32 bytes ‖ ~revision ‖ ~(sub, tombstone)}. In byte order keys ascend, and the versions of one
+ * key go from newest to oldest. Stateless.
  *
- * <p>The zeros make every key at least as long as the prefix that the bloom filters use, so this prefix never contains
- * a byte of the revision. A seek is filtered by the first 31 bytes of a key, a point read by the whole storage
- * key. The tombstone bit is part of the key, so that a count reads no values.
+ * <p>The zeros make every key at least as long as the prefix that the bloom filters use, so this
+ * prefix never contains a byte of the revision. A seek is filtered by the first 31 bytes of a key,
+ * a point read by the whole storage key. The tombstone bit is part of the key, so that a count
+ * reads no values.
  */
 public final class VersionKey {
   /** Length of the prefix for bloom filters. No encoded key has a revision byte in it. */
@@ -43,21 +44,28 @@ public final class VersionKey {
     return encode(keyspace, key, version.modRevision(), version.sub(), !version.isLive());
   }
 
-  /** Returns the position from which a seek finds the key's newest version at or below the revision. */
+  /**
+   * Returns the position from which a seek finds the key's newest version at or below the revision.
+   */
   public static byte[] seek(Keyspace keyspace, Bytes key, long revision) {
     byte[] encoded = encode(keyspace, key, SUFFIX_BYTES);
     writeSeekSuffix(encoded, encoded.length - SUFFIX_BYTES, revision);
     return encoded;
   }
 
-  /** Returns the position of {@link #seek} for another revision of the same key, without decoding the key. */
+  /**
+   * Returns the position of {@link #seek} for another revision of the same key, without decoding
+   * the key.
+   */
   public static byte[] seekFrom(byte[] encoded, long revision) {
     byte[] place = encoded.clone();
     writeSeekSuffix(place, place.length - SUFFIX_BYTES, revision);
     return place;
   }
 
-  /** Returns the first position after all versions of the key that the given storage key belongs to. */
+  /**
+   * Returns the first position after all versions of the key that the given storage key belongs to.
+   */
   public static byte[] after(byte[] encoded) {
     byte[] place = Arrays.copyOf(encoded, encoded.length + 1);
     Arrays.fill(place, encoded.length - SUFFIX_BYTES, encoded.length, (byte) 0xff);
@@ -69,7 +77,10 @@ public final class VersionKey {
     return new byte[] {(byte) (keyspace.prefix() + 1)};
   }
 
-  /** Returns the position before all versions of the key and of greater keys: the bound of an iteration. */
+  /**
+   * Returns the position before all versions of the key and of greater keys: the bound of an
+   * iteration.
+   */
   public static byte[] bound(Keyspace keyspace, Bytes key) {
     return prefix(keyspace, key);
   }

@@ -3,9 +3,10 @@ package io.quorate.region.mvcc;
 import io.quorate.model.Bytes;
 
 /**
- * Encodes the storage value of a version: {@code format ‖ kind ‖ create ‖ version ‖ lease ‖ checksum of these ‖ value ‖
- * checksum of the value}. The head has its own checksum, so that reads without values need not load the value. If the
- * write had an idempotency key, its client id and sequence number follow the kind. Format 2 has a time to live in place of the lease. Stateless.
+ * Encodes the storage value of a version: {@code format ‖ kind ‖ create ‖ version ‖ lease ‖
+ * checksum of these ‖ value ‖ checksum of the value}. The head has its own checksum, so that reads
+ * without values need not load the value. If the write had an idempotency key, its client id and
+ * sequence number follow the kind. Format 2 has a time to live in place of the lease. Stateless.
  */
 public final class VersionRecord {
   static final int FORMAT = 1;
@@ -101,8 +102,8 @@ public final class VersionRecord {
   }
 
   /**
-   * Returns whether the write that created the record had this idempotency key. Accepts truncated records. Verifies no
-   * checksum, so the result for a corrupt record is undefined.
+   * Returns whether the write that created the record had this idempotency key. Accepts truncated
+   * records. Verifies no checksum, so the result for a corrupt record is undefined.
    */
   public static boolean hasIdempotencyKey(byte[] record, long client, long sequence) {
     ByteReader in = new ByteReader(record, "version record");
@@ -110,17 +111,25 @@ public final class VersionRecord {
     return in.takeByte() > TOMBSTONE && in.takeLong() == client && in.takeVarint() == sequence;
   }
 
-  /** Returns the hash of the record's idempotency key; 0 if it has none. Reads the record like {@link #hasIdempotencyKey}. */
+  /**
+   * Returns the hash of the record's idempotency key; 0 if it has none. Reads the record like
+   * {@link #hasIdempotencyKey}.
+   */
   public static int idempotencyHash(byte[] record) {
     return idempotencyHash(client(record), sequence(record));
   }
 
-  /** Returns the client id of the record's idempotency key; 0 if it has none. Verifies no checksum. */
+  /**
+   * Returns the client id of the record's idempotency key; 0 if it has none. Verifies no checksum.
+   */
   public static long client(byte[] record) {
     return record[1] > TOMBSTONE ? BigEndian.getLong(record, 2) : 0;
   }
 
-  /** Returns the sequence number of the record's idempotency key; 0 if it has none. Verifies no checksum. */
+  /**
+   * Returns the sequence number of the record's idempotency key; 0 if it has none. Verifies no
+   * checksum.
+   */
   public static long sequence(byte[] record) {
     ByteReader in = new ByteReader(record, "version record");
     in.takeByte();

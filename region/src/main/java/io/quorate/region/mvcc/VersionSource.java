@@ -9,16 +9,23 @@ public interface VersionSource {
   /** Revision that stands for the newest state. */
   long NEWEST = Long.MAX_VALUE;
 
-  /** Returns the newest version of the key: a tombstone if it was deleted, {@link Version#NONE} if it never existed. */
+  /**
+   * Returns the newest version of the key: a tombstone if it was deleted, {@link Version#NONE} if
+   * it never existed.
+   */
   Version newest(Bytes key);
 
-  /** Returns the same as {@link #newest}, but the value may be missing. For callers that do not use the value. */
+  /**
+   * Returns the same as {@link #newest}, but the value may be missing. For callers that do not use
+   * the value.
+   */
   default Version head(Bytes key) {
     return newest(key);
   }
 
   /**
-   * Returns the newest version at or below the revision: a tombstone or {@link Version#NONE} as for {@link #newest}.
+   * Returns the newest version at or below the revision: a tombstone or {@link Version#NONE} as for
+   * {@link #newest}.
    */
   Version at(Bytes key, long revision);
 

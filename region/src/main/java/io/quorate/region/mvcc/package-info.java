@@ -1,5 +1,6 @@
 /**
- * Versions of keys: their encoding, and reads of keys and ranges at a revision. Pure: no RocksDB, threads or clocks.
+ * Versions of keys: their encoding, and reads of keys and ranges at a revision. Pure: no RocksDB,
+ * threads or clocks.
  */
 @Internal
 @NullMarked

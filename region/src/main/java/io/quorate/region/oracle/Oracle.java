@@ -7,19 +7,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster's revision oracle as a store sees it. The store implements it over gRPC; tests simulate it.
+ * The cluster's revision oracle as a store sees it. The store implements it over gRPC; tests
+ * simulate it.
  *
- * <p>Every response contains a revision that was determined after the request was sent, by a PD leader whose leadership
- * was confirmed after that. {@link OracleMemory} drops responses of an older term, or with a smaller revision than
- * already seen. Every future completes: a request without a response in time fails with {@link OracleException}, and
- * its revisions are lost.
+ * <p>Every response contains a revision that was determined after the request was sent, by a PD
+ * leader whose leadership was confirmed after that. {@link OracleMemory} drops responses of an
+ * older term, or with a smaller revision than already seen. Every future completes: a request
+ * without a response in time fails with {@link OracleException}, and its revisions are lost.
  *
- * <p>Thread-safe; never blocks. Continuations run on the implementation's threads and must be short.
+ * <p>Thread-safe; never blocks. Continuations run on the implementation's threads and must be
+ * short.
  */
 public interface Oracle {
   /**
-   * Requests {@code count} new revisions, 1 or more. They are greater than every revision assigned before the call,
-   * anywhere.
+   * Requests {@code count} new revisions, 1 or more. They are greater than every revision assigned
+   * before the call, anywhere.
    */
   CompletableFuture<RevisionBatch> next(int count);
 
@@ -32,7 +34,10 @@ public interface Oracle {
     return next(count);
   }
 
-  /** Requests the current state. Its revision is at least every revision assigned before the call, anywhere. */
+  /**
+   * Requests the current state. Its revision is at least every revision assigned before the call,
+   * anywhere.
+   */
   CompletableFuture<OracleState> current();
 
   /**
@@ -45,8 +50,9 @@ public interface Oracle {
   }
 
   /**
-   * Reads the revision of a PD member in this process that believes that it leads; empty if there is none. Only its revision and its
-   * term are set. The revision may be used if a later {@link #current} returns the same term.
+   * Reads the revision of a PD member in this process that believes that it leads; empty if there
+   * is none. Only its revision and its term are set. The revision may be used if a later
+   * {@link #current} returns the same term.
    */
   default Optional<OracleState> unconfirmed() {
     return Optional.empty();
@@ -58,14 +64,14 @@ public interface Oracle {
   }
 
   /**
-   * Returns the newest state that this store has seen in any response, without a request. It includes every completed
-   * response.
+   * Returns the newest state that this store has seen in any response, without a request. It
+   * includes every completed response.
    */
   OracleState newestKnown();
 
   /**
-   * Returns a revision that was current when the cluster had {@link Protocol#LASTING_RETRIES}; {@code Long.MAX_VALUE} if none is
-   * known. No older build has applied a later revision.
+   * Returns a revision that was current when the cluster had {@link Protocol#LASTING_RETRIES};
+   * {@code Long.MAX_VALUE} if none is known. No older build has applied a later revision.
    */
   default long lastingRetriesFrom() {
     return Long.MAX_VALUE;

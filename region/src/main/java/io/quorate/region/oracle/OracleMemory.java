@@ -29,7 +29,8 @@ public final class OracleMemory {
   /**
    * Accepts or rejects the response to a {@code current()} request.
    *
-   * @param seenAtRequest {@code newest().revision()} when the request was sent; the response must not be below it
+   * @param seenAtRequest {@code newest().revision()} when the request was sent; the response must
+   *     not be below it
    * @return reason why the response is outdated and must be dropped; empty if it was accepted
    */
   public synchronized Optional<String> acceptCurrent(OracleState response, long seenAtRequest) {
@@ -39,7 +40,8 @@ public final class OracleMemory {
   /**
    * Accepts or rejects the response to a {@code next(n)} request.
    *
-   * @param seenAtRequest {@code newest().revision()} when the request was sent; all assigned revisions must be above it
+   * @param seenAtRequest {@code newest().revision()} when the request was sent; all assigned
+   *     revisions must be above it
    * @return reason why the response is outdated and must be dropped; empty if it was accepted
    */
   public synchronized Optional<String> acceptNext(RevisionBatch response, long seenAtRequest) {

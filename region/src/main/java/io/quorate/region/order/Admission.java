@@ -4,8 +4,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.namespace.NamespaceKeys;
 
 /**
- * Result of the admission check of a request. Requests are checked on arrival, and reads again before they are
- * executed. Pure.
+ * Result of the admission check of a request. Requests are checked on arrival, and reads again
+ * before they are executed. Pure.
  */
 public enum Admission {
   ADMITTED,

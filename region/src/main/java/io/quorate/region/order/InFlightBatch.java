@@ -3,8 +3,8 @@ package io.quorate.region.order;
 import java.util.List;
 
 /**
- * State that reads need about one batch of writes. Covers the time from before its revision request until none of its
- * writes can be applied any more. Owned by the region's mailbox.
+ * State that reads need about one batch of writes. Covers the time from before its revision request
+ * until none of its writes can be applied any more. Owned by the region's mailbox.
  */
 public final class InFlightBatch {
   private final long term;
@@ -19,8 +19,8 @@ public final class InFlightBatch {
   }
 
   /**
-   * Creates a batch whose revision request is about to be sent. Its revisions will be greater than all revisions known
-   * now.
+   * Creates a batch whose revision request is about to be sent. Its revisions will be greater than
+   * all revisions known now.
    *
    * @param term term in which the batch is proposed; it is never proposed in another one
    * @param newestKnown greatest revision that this store has seen
@@ -37,8 +37,8 @@ public final class InFlightBatch {
   }
 
   /**
-   * Creates a batch of commands that take no new revision. Such a batch never blocks reads itself: the locks that it
-   * changes do.
+   * Creates a batch of commands that take no new revision. Such a batch never blocks reads itself:
+   * the locks that it changes do.
    */
   public static InFlightBatch withoutRevisions(long term) {
     InFlightBatch inFlightBatch = new InFlightBatch(term, Long.MAX_VALUE, List.of());
@@ -75,7 +75,10 @@ public final class InFlightBatch {
     return lowest;
   }
 
-  /** Returns the greatest revision of the batch, or {@code Long.MAX_VALUE} while the revisions are unknown. */
+  /**
+   * Returns the greatest revision of the batch, or {@code Long.MAX_VALUE} while the revisions are
+   * unknown.
+   */
   public long highest() {
     return highest;
   }
@@ -83,10 +86,11 @@ public final class InFlightBatch {
   /**
    * Returns whether a read must wait for this batch.
    *
-   * @param readTerm term in which the leadership was confirmed for the read; batches of earlier terms cannot commit any
-   *     more
+   * @param readTerm term in which the leadership was confirmed for the read; batches of earlier
+   *     terms cannot commit any more
    * @param revision revision of the read
-   * @param lastRevision last revision that the region has applied; apply rejects every revision that is not above it
+   * @param lastRevision last revision that the region has applied; apply rejects every revision
+   *     that is not above it
    * @param reader keys and ranges of the read
    */
   public boolean blocks(long readTerm, long revision, long lastRevision, Footprint reader) {

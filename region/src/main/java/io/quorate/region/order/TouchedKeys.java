@@ -8,7 +8,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that a batch of writes may change. The index is built by the first query. Not thread-safe. */
+/**
+ * Everything that a batch of writes may change. The index is built by the first query. Not
+ * thread-safe.
+ */
 public final class TouchedKeys {
   private final List<Footprint> footprints;
   private @Nullable NavigableSet<Bytes> keys;

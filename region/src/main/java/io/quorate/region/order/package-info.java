@@ -1,6 +1,6 @@
 /**
- * Rules for the order of requests in one region: the keys of a request, its admission, and the writes in flight that a
- * read must wait for. Pure: no threads, clocks or storage.
+ * Rules for the order of requests in one region: the keys of a request, its admission, and the
+ * writes in flight that a read must wait for. Pure: no threads, clocks or storage.
  */
 @Internal
 @NullMarked

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the corrupt replicas of one store, whose data differs from their leaders'. They are recorded on disk and never
- * serve again. Each is kept until it is no longer a member of its region: this proves that other replicas hold the
- * data. Changed under the engine's lock; reads are thread-safe.
+ * Tracks the corrupt replicas of one store, whose data differs from their leaders'. They are
+ * recorded on disk and never serve again. Each is kept until it is no longer a member of its
+ * region: this proves that other replicas hold the data. Changed under the engine's lock; reads are
+ * thread-safe.
  */
 public final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
@@ -56,7 +57,9 @@ public final class DamagedReplicas {
     known.put(region, new Damage(replica, reason));
   }
 
-  /** Returns whether this store has a corrupt replica of the region with this id or a smaller one. */
+  /**
+   * Returns whether this store has a corrupt replica of the region with this id or a smaller one.
+   */
   boolean isHere(RegionId region, long replica) {
     Damage corruption = known.get(region);
     return corruption != null && corruption.replica() <= replica;
@@ -104,8 +107,8 @@ public final class DamagedReplicas {
   }
 
   /**
-   * Deletes all data of the replica in one write. Durable when the method returns. No other region can own its range,
-   * see {@link RangeClaims}.
+   * Deletes all data of the replica in one write. Durable when the method returns. No other region
+   * can own its range, see {@link RangeClaims}.
    */
   void destroy(RegionId region, RangeClaims claims) {
     Damage corruption = known.get(region);

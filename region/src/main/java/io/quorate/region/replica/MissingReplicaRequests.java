@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks how long leaders have requested replicas that this store does not have. A leader may request a replica shortly
- * before a split creates it here. An empty replica that is created too early would need the data again by snapshot. So
- * a request must last for some time. Thread-safe.
+ * Tracks how long leaders have requested replicas that this store does not have. A leader may
+ * request a replica shortly before a split creates it here. An empty replica that is created too
+ * early would need the data again by snapshot. So a request must last for some time. Thread-safe.
  */
 final class MissingReplicaRequests {
   /** A request ends after a pause of this many delays. The next one starts a new measurement. */
@@ -31,7 +31,10 @@ final class MissingReplicaRequests {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Returns whether the replica was requested for long enough to be created. If so, the measurement starts again. */
+  /**
+   * Returns whether the replica was requested for long enough to be created. If so, the measurement
+   * starts again.
+   */
   synchronized boolean isDue(RegionId region, long nowNanos) {
     PendingRequest known = requests.get(region);
     if (known != null && !hasEnded(known, nowNanos)) {

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks which key ranges of a store are in use, by its regions and by snapshots that are being installed. Thread-safe.
+ * Tracks which key ranges of a store are in use, by its regions and by snapshots that are being
+ * installed. Thread-safe.
  */
 public final class RangeClaims {
   private final SharedStore store;
@@ -26,18 +27,20 @@ public final class RangeClaims {
   }
 
   /**
-   * Claims the range for the region until {@link #release}. Replaces an earlier claim of the same region.
+   * Claims the range for the region until {@link #release}. Replaces an earlier claim of the same
+   * region.
    *
-   * @return reason for a rejection, if another region uses part of the range; for example a parent that has not applied
-   *     its split yet
+   * @return reason for a rejection, if another region uses part of the range; for example a parent
+   *     that has not applied its split yet
    */
   public synchronized Optional<String> claim(RegionId region, KeyRange range) {
     return claim(region, range, MergeState.NONE);
   }
 
   /**
-   * Claims the range for a snapshot of the region. The snapshot also replaces opened regions that were merged into it.
-   * A merged region that is not open, because it was found corrupt before the start, must be destroyed first.
+   * Claims the range for a snapshot of the region. The snapshot also replaces opened regions that
+   * were merged into it. A merged region that is not open, because it was found corrupt before the
+   * start, must be destroyed first.
    *
    * @param merges merge state of the snapshot, which lists the merged regions
    */

@@ -42,7 +42,10 @@ public final class RegionCreator {
             () -> new IllegalArgumentException(region + " has no replica on store " + self));
   }
 
-  /** Writes an empty region and the initial state of its log in one batch. Durable when the method returns. */
+  /**
+   * Writes an empty region and the initial state of its log in one batch. Durable when the method
+   * returns.
+   */
   public RegionStore create(RegionDescriptor region) {
     GroupId group = new GroupId(region.id().value());
     if (raft.hasState(group)) {

@@ -15,8 +15,8 @@ import org.rocksdb.WriteBatch;
 /** Deletes a stopped replica and its log from disk, in one write without a sync. */
 record ReplicaDeletion(SharedStore store, RaftDatabase database, RaftHost raft) {
   /**
-   * Deletes the replica with all its data. Must not be used if its range belongs to another region now, see {@link
-   * io.quorate.region.storage.RegionStore#end}.
+   * Deletes the replica with all its data. Must not be used if its range belongs to another region
+   * now, see {@link io.quorate.region.storage.RegionStore#end}.
    *
    * @param range range of the replica; empty if it holds no data
    */
@@ -34,7 +34,10 @@ record ReplicaDeletion(SharedStore store, RaftDatabase database, RaftHost raft) 
     }
   }
 
-  /** Deletes the log and the remaining records of a replica whose range belongs to another region now. */
+  /**
+   * Deletes the log and the remaining records of a replica whose range belongs to another region
+   * now.
+   */
   void deleteLog(RegionId region) {
     try (WriteBatch batch = new WriteBatch()) {
       store.endOfLog(batch, region);

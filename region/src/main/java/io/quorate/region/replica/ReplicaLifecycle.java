@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, fills and removes the replicas of one store: with their region, at a leader's request, from snapshots, and
- * after membership changes. Runs under the engine's lock. Blocking work runs on a thread of its own.
+ * Creates, fills and removes the replicas of one store: with their region, at a leader's request,
+ * from snapshots, and after membership changes. Runs under the engine's lock. Blocking work runs on
+ * a thread of its own.
  */
 public final class ReplicaLifecycle
     implements ReplicaStateMachine.LifecycleListener, AutoCloseable {
@@ -91,7 +92,8 @@ public final class ReplicaLifecycle
   }
 
   /**
-   * @param limits define how long a replica must be requested, and how often a snapshot installation is retried
+   * @param limits define how long a replica must be requested, and how often a snapshot
+   *     installation is retried
    * @param lock the engine's lock
    */
   public ReplicaLifecycle(
@@ -275,7 +277,10 @@ public final class ReplicaLifecycle
     });
   }
 
-  /** Stops the replica's log, so that another replica becomes the leader. It starts again with the store. */
+  /**
+   * Stops the replica's log, so that another replica becomes the leader. It starts again with the
+   * store.
+   */
   @Override
   public void broken(ReplicaStateMachine machine) {
     whileHere(machine, stopped -> raft.stop(new GroupId(machine.region().value())));
@@ -293,7 +298,10 @@ public final class ReplicaLifecycle
     });
   }
 
-  /** Restarts the replica if the failure was that of a snapshot installation, like a restart of the store. */
+  /**
+   * Restarts the replica if the failure was that of a snapshot installation, like a restart of the
+   * store.
+   */
   @Override
   public void failed(ReplicaStateMachine machine) {
     whileHere(machine, failed -> {
@@ -321,8 +329,8 @@ public final class ReplicaLifecycle
   /**
    * Starts the replica again.
    *
-   * @param half record of an incomplete installation; empty if the installation failed before it changed anything, so
-   *     that the replica is intact
+   * @param half record of an incomplete installation; empty if the installation failed before it
+   *     changed anything, so that the replica is intact
    */
   private void restart(RunningReplicas.Running failed, Optional<ReplicaRecord> half) {
     RegionId region = failed.machine().region();
@@ -345,7 +353,10 @@ public final class ReplicaLifecycle
 
   // ------------------------------------------------------------------ removal
 
-  /** Called after the region was merged into its left neighbour. Its log is stopped and deleted later. Thread-safe. */
+  /**
+   * Called after the region was merged into its left neighbour. Its log is stopped and deleted
+   * later. Thread-safe.
+   */
   public void ended(RegionId region) {
     later(() -> {
       synchronized (lock) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes what a crash has interrupted, at the start of a store: snapshot installations and removals of replicas.
- * Stateless.
+ * Completes what a crash has interrupted, at the start of a store: snapshot installations and
+ * removals of replicas. Stateless.
  */
 public final class ReplicaRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
@@ -24,8 +24,8 @@ public final class ReplicaRecovery {
   private ReplicaRecovery() {}
 
   /**
-   * Runs the recovery. Must be called before any region is opened. Resets replicas with an incomplete snapshot, and
-   * destroys removed ones.
+   * Runs the recovery. Must be called before any region is opened. Resets replicas with an
+   * incomplete snapshot, and destroys removed ones.
    */
   public static void recover(SharedStore store, RaftDatabase database, RaftHost raft) {
     SnapshotInstaller install = new SnapshotInstaller(store, database);

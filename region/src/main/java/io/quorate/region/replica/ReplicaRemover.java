@@ -12,7 +12,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops replicas that are no longer members of their region, and deletes their data. Runs under the engine's lock. */
+/**
+ * Stops replicas that are no longer members of their region, and deletes their data. Runs under the
+ * engine's lock.
+ */
 final class ReplicaRemover {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRemover.class);
 
@@ -53,8 +56,8 @@ final class ReplicaRemover {
   /**
    * Destroys a replica that its region no longer lists.
    *
-   * @param membership epoch that proves the removal; a replica that knows a later epoch, or is a member at this one, is
-   *     kept
+   * @param membership epoch that proves the removal; a replica that knows a later epoch, or is a
+   *     member at this one, is kept
    * @return whether the replica is gone now
    */
   boolean destroy(RegionId region, long replica, long membership) {
@@ -82,8 +85,9 @@ final class ReplicaRemover {
   }
 
   /**
-   * Destroys a replica of a region that no longer exists. Keeps it while it is frozen for a left neighbour with a
-   * replica on this store: the neighbour's log or a snapshot will take over the range.
+   * Destroys a replica of a region that no longer exists. Keeps it while it is frozen for a left
+   * neighbour with a replica on this store: the neighbour's log or a snapshot will take over the
+   * range.
    *
    * @return whether the replica is gone now
    */

@@ -32,11 +32,14 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
 
 /**
- * The state machine of one replica's log. Passes entries to the region's state machine, or waits for a snapshot while
- * the replica is empty. Runs on the log's apply thread, except for the methods about snapshots.
+ * The state machine of one replica's log. Passes entries to the region's state machine, or waits
+ * for a snapshot while the replica is empty. Runs on the log's apply thread, except for the methods
+ * about snapshots.
  */
 final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, RangeSnapshots {
-  /** Callbacks, called on the apply thread; {@link #damaged} also on reader threads. Must be short. */
+  /**
+   * Callbacks, called on the apply thread; {@link #damaged} also on reader threads. Must be short.
+   */
   interface LifecycleListener {
     /** Called when a snapshot has filled an empty replica. */
     void filled(ReplicaStateMachine machine);
@@ -189,9 +192,9 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
   }
 
   /**
-   * Replaces the replica like one with corrupt data, since the other replicas have the same log. Without a majority of
-   * other replicas it could not be replaced. Then it only stops. A restart may still serve its data, since applied
-   * entries do not need the log.
+   * Replaces the replica like one with corrupt data, since the other replicas have the same log.
+   * Without a majority of other replicas it could not be replaced. Then it only stops. A restart
+   * may still serve its data, since applied entries do not need the log.
    */
   @Override
   public void onLogDamaged(String reason) {
@@ -218,7 +221,10 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
     return RangeSnapshot.of(shared.store(), region, shared.background());
   }
 
-  /** After a split the receiver may already have the new region, and then refuses the old range for ever. */
+  /**
+   * After a split the receiver may already have the new region, and then refuses the old range for
+   * ever.
+   */
   @Override
   public boolean suffices(byte[] description) {
     RegionStateMachine machine = inner;
@@ -274,7 +280,10 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
     installFailed = false;
   }
 
-  /** Returns the regions of this store that were merged into the snapshot's region, however long ago. */
+  /**
+   * Returns the regions of this store that were merged into the snapshot's region, however long
+   * ago.
+   */
   private List<RegionStore> ended(byte[] description) {
     MergeState merges = SnapshotInstaller.merges(description);
     List<RegionStore> ended = new ArrayList<>();

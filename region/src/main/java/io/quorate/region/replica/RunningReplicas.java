@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of one store with a running log, including empty ones. Changed under the engine's lock; reads are
- * thread-safe.
+ * The replicas of one store with a running log, including empty ones. Changed under the engine's
+ * lock; reads are thread-safe.
  */
 final class RunningReplicas {
   /** A replica with its log. */
@@ -56,7 +56,10 @@ final class RunningReplicas {
     running.forEach(action);
   }
 
-  /** Stops the replica's log, ends its service and releases its range. Blocks until the log has stopped. */
+  /**
+   * Stops the replica's log, ends its service and releases its range. Blocks until the log has
+   * stopped.
+   */
   void stop(RegionId region) {
     raft.stop(new GroupId(region.value()));
     onStopped.accept(region);

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how long a new region has no leader after a split. Passes all events on to the store's listener.
- * Thread-safe.
+ * Measures how long a new region has no leader after a split. Passes all events on to the store's
+ * listener. Thread-safe.
  */
 public final class SplitElectionMetrics implements RegionListener {
   private static final Logger LOG = LoggerFactory.getLogger(SplitElectionMetrics.class);

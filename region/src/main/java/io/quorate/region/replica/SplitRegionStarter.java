@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the new regions of splits. Uses a thread of its own, because starting a log blocks on disk I/O. Thread-safe.
+ * Starts the new regions of splits. Uses a thread of its own, because starting a log blocks on disk
+ * I/O. Thread-safe.
  */
 public final class SplitRegionStarter implements SplitListener, SplitGroupSeeder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRegionStarter.class);

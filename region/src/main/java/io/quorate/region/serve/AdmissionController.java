@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import io.quorate.admission.BackgroundBudget;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
@@ -50,7 +51,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Admits or rejects requests, and passes each on to the write, read, lease or transaction path. Runs on the region's mailbox. */
+/**
+ * Admits or rejects requests, and passes each on to the write, read, lease or transaction path.
+ * Runs on the region's mailbox.
+ */
 @SuppressWarnings("deprecation") // Released hooks keep working.
 final class AdmissionController {
   /** Number of waiting reads and writes from which background work gets less time. */
@@ -111,7 +115,9 @@ final class AdmissionController {
     this.selfReplica = selfReplica;
   }
 
-  /** Returns whether {@link #admit} may read keys or leases from disk for the request. Thread-safe. */
+  /**
+   * Returns whether {@link #admit} may read keys or leases from disk for the request. Thread-safe.
+   */
   static boolean mayReadDisk(Request request) {
     if (request.hasPut()) {
       PutRequest put = request.getPut();
@@ -192,7 +198,10 @@ final class AdmissionController {
 
   /** A reason for a write to wait. */
   private interface Wait {
-    /** Returns whether it has taken the call, and will run {@code resume} on the mailbox or respond itself. */
+    /**
+     * Returns whether it has taken the call, and will run {@code resume} on the mailbox or respond
+     * itself.
+     */
     boolean takes(Call call, Command command, Runnable resume);
   }
 
@@ -205,7 +214,10 @@ final class AdmissionController {
       this::waitsForDeletion,
       this::waitsForReservation);
 
-  /** Takes a write through the waits from the given one on. The checks follow without a pause, so they hold when it is queued. */
+  /**
+   * Takes a write through the waits from the given one on. The checks follow without a pause, so
+   * they hold when it is queued.
+   */
   private void admitWrite(Call call, Command command, int firstWait) {
     for (int i = firstWait; i < waits.size(); i++) {
       int next = i + 1;
@@ -228,9 +240,10 @@ final class AdmissionController {
   }
 
   /**
-   * PD must have assigned the revision that a request names. A lock or commit at a future revision would
-   * block all other requests, and keep the store from starting. From a trusted caller, a revision slightly above the newest one
-   * known here is accepted without a request to PD, since other stores may learn of it first.
+   * PD must have assigned the revision that a request names. A lock or commit at a future revision
+   * would block all other requests, and keep the store from starting. From a trusted caller, a
+   * revision slightly above the newest one known here is accepted without a request to PD, since
+   * other stores may learn of it first.
    */
   private boolean waitsForRevision(Call call, long revision, Runnable resume) {
     long tolerance = call.request().message().getUntrusted() ? 0 : TxnLimits.MAX_AHEAD;
@@ -245,7 +258,10 @@ final class AdmissionController {
     return true;
   }
 
-  /** A replica with an older build could not read the log entry of a command of a higher feature level. */
+  /**
+   * A replica with an older build could not read the log entry of a command of a higher feature
+   * level.
+   */
   private boolean waitsForFeatureLevel(Call call, Command command, Runnable resume) {
     int level = Math.max(
         command.featureLevel(),
@@ -266,9 +282,9 @@ final class AdmissionController {
 
   private void checkWithOracle(
       Call call, Runnable resume, Function<OracleState, Optional<Refusal>> check) {
-    var unused = oracle
-        .current()
-        .whenComplete((state, failure) -> context.post(() -> {
+    Futures.onComplete(
+        oracle.current(),
+        (state, failure) -> context.post(() -> {
           if (state == null) {
             call.fail(context.errors().noOracle(String.valueOf(failure)));
           } else {
@@ -303,7 +319,10 @@ final class AdmissionController {
         && paths.lockWaits().delay(call, command, resume);
   }
 
-  /** Returns whether the region or its store holds too many locks or transaction records to accept another prewrite. */
+  /**
+   * Returns whether the region or its store holds too many locks or transaction records to accept
+   * another prewrite.
+   */
   private boolean isFull(Command command) {
     return command instanceof Prewrite prewrite
         && (!store.memory().locks().admits(prewrite.lockHolder(), prewrite.weight(), context.now())
@@ -376,9 +395,9 @@ final class AdmissionController {
   }
 
   /**
-   * Refuses a write if disk space ran out. A retried write passes: an earlier attempt
-   * may have been applied, and only the log shows it. At the quota of a namespace it ends as unknown instead, since any
-   * client can call its writes retries.
+   * Refuses a write if disk space ran out. A retried write passes: an earlier attempt may have been
+   * applied, and only the log shows it. At the quota of a namespace it ends as unknown instead,
+   * since any client can call its writes retries.
    */
   private boolean hasDiskSpace(Call call, Command command) {
     RegionDescriptor region = store.epochState().descriptor();
@@ -392,8 +411,8 @@ final class AdmissionController {
   }
 
   /**
-   * Returns a refusal if another transaction has its turn to lock the keys. A retried request is never refused: an
-   * earlier attempt may have been applied.
+   * Returns a refusal if another transaction has its turn to lock the keys. A retried request is
+   * never refused: an earlier attempt may have been applied.
    */
   private Optional<Refusal> reservationConflict(Call call, Command command) {
     if (call.idempotencyKey().repeated()) {

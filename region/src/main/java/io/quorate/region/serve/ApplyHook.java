@@ -5,8 +5,8 @@ import io.quorate.region.command.Mutation;
 import java.util.List;
 
 /**
- * Receives every write after it was applied and became readable, in log order. Called on the apply thread: must return
- * quickly.
+ * Receives every write after it was applied and became readable, in log order. Called on the apply
+ * thread: must return quickly.
  *
  * @deprecated stores install no hook; use a watch or a change feed
  */
@@ -25,8 +25,8 @@ public interface ApplyHook {
   void applied(RegionDescriptor region, long index, List<Mutation> mutations);
 
   /**
-   * Called after the region was merged with its right neighbour. All writes of the neighbour were reported before, by
-   * its own replica.
+   * Called after the region was merged with its right neighbour. All writes of the neighbour were
+   * reported before, by its own replica.
    *
    * @param whole descriptor of the merged region
    * @param right descriptor of the neighbour before the merge

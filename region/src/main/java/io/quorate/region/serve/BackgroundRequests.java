@@ -11,7 +11,10 @@ import io.quorate.region.serve.call.RegionRequest;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Admits the requests of imports, restores and backups within the store's background budget. Runs on the region's mailbox. */
+/**
+ * Admits the requests of imports, restores and backups within the store's background budget. Runs
+ * on the region's mailbox.
+ */
 final class BackgroundRequests {
   /** Size of a page while clients are active. */
   private static final int SHORT_PAGE_BYTES = 32 << 10;
@@ -26,7 +29,10 @@ final class BackgroundRequests {
     return RequestKind.of(request).isBackground() || request.getRange().getBackground();
   }
 
-  /** Passes the request on in its turn. While clients are active, shortens it, or has its sender divide it. */
+  /**
+   * Passes the request on in its turn. While clients are active, shortens it, or has its sender
+   * divide it.
+   */
   void admit(
       RegionRequest request,
       Consumer<Response> sink,

@@ -9,7 +9,10 @@ import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.WriteQueue;
 import io.quorate.region.storage.DeletionCost;
 
-/** Passes the deletions of one region through the store's {@link DeletionGate}. Runs on the region's mailbox. */
+/**
+ * Passes the deletions of one region through the store's {@link DeletionGate}. Runs on the region's
+ * mailbox.
+ */
 final class DeletionAdmission {
   private final RegionContext context;
   private final DeletionGate gate;
@@ -19,7 +22,10 @@ final class DeletionAdmission {
     this.gate = gate;
   }
 
-  /** Charges the space that the call's deletions take. Returns false, and responds, if it is not free. */
+  /**
+   * Charges the space that the call's deletions take. Returns false, and responds, if it is not
+   * free.
+   */
   boolean admit(Call call) {
     Command command = call.command();
     long room = command instanceof Put ? DeletionRoom.AMPLE : gate.room(context.descriptor());

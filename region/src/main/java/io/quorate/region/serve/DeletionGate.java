@@ -11,15 +11,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps deletions from filling a disk. A deletion adds tombstones and copies short values into the history, and garbage
- * collection frees them only later. Every replica writes these records, so the fullest store of a region decides. The
- * monotonic time in nanoseconds is an argument. Thread-safe.
+ * Keeps deletions from filling a disk. A deletion adds tombstones and copies short values into the
+ * history, and garbage collection frees them only later. Every replica writes these records, so the
+ * fullest store of a region decides. The monotonic time in nanoseconds is an argument. Thread-safe.
  */
 public final class DeletionGate {
-  /** Size of a deletion that even a disk without room takes, so that single keys, locks and large values can be deleted. */
+  /**
+   * Size of a deletion that even a disk without room takes, so that single keys, locks and large
+   * values can be deleted.
+   */
   private static final long LEAST_ROOM = 256 << 10;
 
-  /** A deletion is charged for one to two such periods. By then it is flushed, measured and reported. */
+  /**
+   * A deletion is charged for one to two such periods. By then it is flushed, measured and
+   * reported.
+   */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Limits these deletions, so that they would take many hours to fill the rest of the reserve. */

@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.serve.call.RegionContext;
 import java.util.ArrayList;
@@ -7,8 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Holds the requests that reach a follower while its group replaces a failed leader. They continue when the new leader is known,
- * so their clients neither poll nor back off. Runs on the region's mailbox.
+ * Holds the requests that reach a follower while its group replaces a failed leader. They continue
+ * when the new leader is known, so their clients neither poll nor back off. Runs on the region's
+ * mailbox.
  */
 final class ElectionWait {
   private final RegionContext context;
@@ -31,7 +33,7 @@ final class ElectionWait {
     }
     waiting.add(task);
     if (waiting.size() == 1) {
-      var unused = election.thenRun(() -> context.post(this::release));
+      Futures.ignore(election.thenRun(() -> context.post(this::release)));
     }
   }
 

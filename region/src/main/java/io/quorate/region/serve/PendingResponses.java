@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
@@ -14,13 +15,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the responses that callers of one replica still wait for. {@link #close} completes all of them, wherever the
- * requests are: in a queue, on a reader thread, or in a task that the closed mailbox dropped. Thread-safe.
+ * Tracks the responses that callers of one replica still wait for. {@link #close} completes all of
+ * them, wherever the requests are: in a queue, on a reader thread, or in a task that the closed
+ * mailbox dropped. Thread-safe.
  */
 final class PendingResponses {
   private static final String CLOSED = "the replica was closed";
 
-  /** A pending response. It is a node of the list, which costs less for each request than an entry of a set. */
+  /**
+   * A pending response. It is a node of the list, which costs less for each request than an entry
+   * of a set.
+   */
   private abstract static class Pending {
     // Guarded by the tracker.
     @Nullable
@@ -50,14 +55,17 @@ final class PendingResponses {
     this.mailbox = mailbox;
   }
 
-  /** Wraps the sink so that it receives exactly one response: that of the request, or an error from {@link #close}. */
+  /**
+   * Wraps the sink so that it receives exactly one response: that of the request, or an error from
+   * {@link #close}.
+   */
   Consumer<Response> sink(Request request, Consumer<Response> sink) {
     return add(new PendingResponse(request, sink));
   }
 
   /**
-   * Runs a task on the mailbox. The task completes the future, at once or later. If the replica closes first, the
-   * future fails with a {@link LogException} of kind INDETERMINATE.
+   * Runs a task on the mailbox. The task completes the future, at once or later. If the replica
+   * closes first, the future fails with a {@link LogException} of kind INDETERMINATE.
    */
   <T> CompletableFuture<T> run(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> future = new CompletableFuture<>();
@@ -68,7 +76,7 @@ final class PendingResponses {
         future.completeExceptionally(new LogException(LogException.Kind.INDETERMINATE, reason));
       }
     });
-    var unused = future.whenComplete((value, failure) -> remove(open));
+    Futures.onComplete(future, (value, failure) -> remove(open));
     return future;
   }
 

@@ -5,9 +5,11 @@ import io.quorate.region.serve.call.RegionRequest;
 import java.util.Optional;
 
 /**
- * Checks the permissions of a request at admission. Called on the region's mailbox: must return quickly.
+ * Checks the permissions of a request at admission. Called on the region's mailbox: must return
+ * quickly.
  *
- * @deprecated stores install no hook; they check users and roles before a request reaches its region
+ * @deprecated stores install no hook; they check users and roles before a request reaches its
+ *     region
  */
 @Deprecated
 @FunctionalInterface

@@ -51,8 +51,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One region's replica in service. Connects the request paths, the log and the state machine, and is their interface
- * to the store. Its tasks run one after another on a mailbox, on threads that all regions of the store share.
+ * One region's replica in service. Connects the request paths, the log and the state machine, and
+ * is their interface to the store. Its tasks run one after another on a mailbox, on threads that
+ * all regions of the store share.
  *
  * <p>Thread-safe; does not block, except for {@link #measure}.
  */
@@ -132,9 +133,9 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /**
-   * Handles a request and passes exactly one response to the sink. The sink may run on an event loop and must not
-   * block. A refusal, or a {@code region_error} other than Indeterminate, guarantees that nothing was or will be
-   * written.
+   * Handles a request and passes exactly one response to the sink. The sink may run on an event
+   * loop and must not block. A refusal, or a {@code region_error} other than Indeterminate,
+   * guarantees that nothing was or will be written.
    */
   public void handle(RegionRequest request, Consumer<Response> sink) {
     if (raft.isSuspended()) {
@@ -182,7 +183,8 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /**
-   * Returns the regions that recent splits created from this one, with their descriptors at the split, newest first.
+   * Returns the regions that recent splits created from this one, with their descriptors at the
+   * split, newest first.
    */
   public List<RegionDescriptor> splitChildren() {
     return context.errors().splitChildren();
@@ -225,8 +227,8 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /**
-   * Transfers the leadership to the peer after the writes in flight. The future completes when the peer has received
-   * the request to campaign.
+   * Transfers the leadership to the peer after the writes in flight. The future completes when the
+   * peer has received the request to campaign.
    */
   public CompletableFuture<Void> transferLeadership(Peer to) {
     return pending.run(
@@ -237,7 +239,8 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
    * Adds a learner, promotes a learner that has caught up, or removes a peer.
    *
    * @param expected epoch that the region must have
-   * @return descriptor after this replica has applied the change; fails with {@link io.quorate.raft.LogException}
+   * @return descriptor after this replica has applied the change; fails with
+   *     {@link io.quorate.raft.LogException}
    */
   public CompletableFuture<RegionDescriptor> change(
       RegionEpoch expected, MembershipChange.Kind kind, Peer peer) {
@@ -248,8 +251,8 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
    * Splits the region. This store campaigns for the leadership of the new regions.
    *
    * @param split keys, ids and the epoch that the region must have
-   * @return all parts in key order, the last one with this region's id; fails with {@link
-   *     io.quorate.raft.LogException}, of kind INDETERMINATE if the split may still happen
+   * @return all parts in key order, the last one with this region's id; fails with
+   *     {@link io.quorate.raft.LogException}, of kind INDETERMINATE if the split may still happen
    */
   public CompletableFuture<List<RegionDescriptor>> split(Split split) {
     return pending.run(done -> splits.begin(split, context.term(), done));
@@ -266,12 +269,12 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /**
-   * Starts a consistency check of all replicas at one log entry. Each replica computes its own checksum, and the
-   * leader's is sent to all. A replica with a different checksum stops.
+   * Starts a consistency check of all replicas at one log entry. Each replica computes its own
+   * checksum, and the leader's is sent to all. A replica with a different checksum stops.
    *
    * @param revision versions visible at or above this revision are included
-   * @return this replica's checksum after the {@code VerifyChecksum} entry was applied; fails with {@link
-   *     io.quorate.raft.LogException}
+   * @return this replica's checksum after the {@code VerifyChecksum} entry was applied; fails with
+   *     {@link io.quorate.raft.LogException}
    */
   public CompletableFuture<RegionChecksum.Sum> check(long revision) {
     return pending.run(done -> checksums.check(revision, context.term(), done));
@@ -292,12 +295,18 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return machine.consistencyChecker().last();
   }
 
-  /** Returns this replica's result of the last consistency check, also if it could not compute a checksum. */
+  /**
+   * Returns this replica's result of the last consistency check, also if it could not compute a
+   * checksum.
+   */
   public Optional<ConsistencyChecker.Result> checkResult() {
     return machine.consistencyChecker().result();
   }
 
-  /** Measures the data by a scan without values, within the store's budget for background work. Blocks on disk I/O. */
+  /**
+   * Measures the data by a scan without values, within the store's budget for background work.
+   * Blocks on disk I/O.
+   */
   public KeySizeHistogram measure(long maxVersions) {
     KeySizeHistogram size = machine
         .store()
@@ -326,7 +335,9 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return paths.leases();
   }
 
-  /** Returns the revoked leases that wait for {@link #finishRevoke}, if this replica is the leader. */
+  /**
+   * Returns the revoked leases that wait for {@link #finishRevoke}, if this replica is the leader.
+   */
   public List<LeaseRecord> revoking() {
     return paths.leases().revoking();
   }
@@ -346,7 +357,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     if (raft.isSuspended()) {
       // The apply stage would report a lost leadership, but it may be waiting for the disk.
       pending.endAll(STALLED);
-      var unused = mailbox.offerBlocking(() -> watches().onLeadershipLost(/* stopped= */ true));
+      mailbox.offerBlocking(() -> watches().onLeadershipLost(/* stopped= */ true));
     }
     watches().tick();
     if (paths.isDue(context.now())) {
@@ -354,7 +365,10 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     }
   }
 
-  /** Rejects new requests and ends pending ones. The log must have been stopped before, so that all proposals end. */
+  /**
+   * Rejects new requests and ends pending ones. The log must have been stopped before, so that all
+   * proposals end.
+   */
   public void close() {
     post(events::loseLeadership);
     post(() -> watches().onLeadershipLost(/* stopped= */ true));
@@ -409,7 +423,9 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return lastRevision();
   }
 
-  /** Estimates the bytes that the replica holds on disk and in memory, from table properties only. */
+  /**
+   * Estimates the bytes that the replica holds on disk and in memory, from table properties only.
+   */
   public long approximateBytes() {
     return machine.store().approximateBytes();
   }

@@ -1,13 +1,13 @@
 package io.quorate.region.serve;
 
 /**
- * Receives changes that the store reports to PD at once. Called on threads of Raft and of the regions: must return
- * quickly.
+ * Receives changes that the store reports to PD at once. Called on threads of Raft and of the
+ * regions: must return quickly.
  */
 public interface RegionListener {
   /**
-   * Called after the replica gained or lost leadership, or its descriptor changed. The current state is available from
-   * the host.
+   * Called after the replica gained or lost leadership, or its descriptor changed. The current
+   * state is available from the host.
    */
   void onChanged(RegionHost region);
 

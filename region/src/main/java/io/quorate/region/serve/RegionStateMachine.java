@@ -43,8 +43,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the committed entries of one region. Each entry sees the effects of earlier ones. Each write to storage is
- * followed by its watch events. Runs on the log's apply thread; the counters are thread-safe.
+ * Applies the committed entries of one region. Each entry sees the effects of earlier ones. Each
+ * write to storage is followed by its watch events. Runs on the log's apply thread; the counters
+ * are thread-safe.
  */
 @SuppressWarnings("deprecation") // Released hooks keep working.
 public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
@@ -141,20 +142,25 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   }
 
   /**
-   * Stops the log after a failure, whichever component found it. Otherwise the replica could remain leader without
-   * serving requests.
+   * Stops the log after a failure, whichever component found it. Otherwise the replica could remain
+   * leader without serving requests.
    */
   void broken() {
     onBroken.run();
   }
 
-  /** Stops the replica because its data or log is corrupt, and reports it so that it is replaced. */
+  /**
+   * Stops the replica because its data or log is corrupt, and reports it so that it is replaced.
+   */
   public void damaged(String reason) {
     onFailure(reason);
     onCorruption.accept(reason);
   }
 
-  /** Attaches the host. It receives the current term and an earlier failure at once, and all later notifications. */
+  /**
+   * Attaches the host. It receives the current term and an earlier failure at once, and all later
+   * notifications.
+   */
   void attach(RegionHost newHost) {
     long term;
     String reason;
@@ -228,7 +234,9 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     return results;
   }
 
-  /** Returns the heap for the results of one batch. Only a leader has callers that wait for them. */
+  /**
+   * Returns the heap for the results of one batch. Only a leader has callers that wait for them.
+   */
   private synchronized long resultBytes() {
     return ledTerm == 0 ? 0 : store.applyBytes();
   }
@@ -247,7 +255,10 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     return applier.prepare(entries, resultBytes());
   }
 
-  /** Applies an entry that must be alone in its batch: all entries before it are written and visible. */
+  /**
+   * Applies an entry that must be alone in its batch: all entries before it are written and
+   * visible.
+   */
   private List<Outcome> control(LogEntry entry) {
     RegionEntry read = ControlCodec.decode(entry.data().unsafeArray());
     if (read instanceof Split split) {

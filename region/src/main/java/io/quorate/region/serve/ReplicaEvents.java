@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the events of a replica's state machine to its request paths, on the region's mailbox, and to the store. Thread-safe, except
- * for {@link #loseLeadership}, which runs on the mailbox.
+ * Passes the events of a replica's state machine to its request paths, on the region's mailbox, and
+ * to the store. Thread-safe, except for {@link #loseLeadership}, which runs on the mailbox.
  */
 final class ReplicaEvents {
   // Log filters know these lines by the name of the host.
@@ -66,7 +66,9 @@ final class ReplicaEvents {
     listener.onChanged(host);
   }
 
-  /** Called on the apply thread after a merge step changed the range, or froze or thawed the region. */
+  /**
+   * Called on the apply thread after a merge step changed the range, or froze or thawed the region.
+   */
   void onMergeStep(MergeStep step, Outcome.Merge done) {
     LOG.info(
         "merge step applied: region={} epoch={} step={}",

@@ -31,8 +31,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The request paths of one region: writes, reads, leases and transactions. Connects them and notifies each of changes
- * of the region. Runs on the region's mailbox, except for methods marked as thread-safe.
+ * The request paths of one region: writes, reads, leases and transactions. Connects them and
+ * notifies each of changes of the region. Runs on the region's mailbox, except for methods marked
+ * as thread-safe.
  */
 final class RequestPaths {
   private final RegionContext context;
@@ -54,9 +55,7 @@ final class RequestPaths {
 
   private volatile int queuedWrites;
 
-  /**
-   * @param watches creates the admission of watches from the writes in flight
-   */
+  /** @param watches creates the admission of watches from the writes in flight */
   RequestPaths(
       RegionContext context,
       StoreServices services,
@@ -170,7 +169,10 @@ final class RequestPaths {
     return busy || leases.isDue(now) || expirer.isDue(now) || !txns.isIdle();
   }
 
-  /** Returns whether the replica has work or a deadline. On a leader, only a task of the mailbox leads to that. Thread-safe. */
+  /**
+   * Returns whether the replica has work or a deadline. On a leader, only a task of the mailbox
+   * leads to that. Thread-safe.
+   */
   private boolean needsTicks() {
     return busy
         || leases.count() > 0
@@ -207,7 +209,10 @@ final class RequestPaths {
     activity.update();
   }
 
-  /** Called when this replica is the leader of the term and has applied everything that earlier terms committed. */
+  /**
+   * Called when this replica is the leader of the term and has applied everything that earlier
+   * terms committed.
+   */
   void onLeading(long term) {
     writes.onLeading(term);
     leaseHandover.onLeading(term);

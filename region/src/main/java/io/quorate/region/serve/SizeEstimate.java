@@ -5,8 +5,9 @@ import io.quorate.region.storage.RegionStore;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Estimates the number of keys of a replica. The base is measured by a scan or extrapolated from a sample; apply
- * updates it. Only the apply thread updates it; reads are thread-safe and may block briefly on disk I/O.
+ * Estimates the number of keys of a replica. The base is measured by a scan or extrapolated from a
+ * sample; apply updates it. Only the apply thread updates it; reads are thread-safe and may block
+ * briefly on disk I/O.
  */
 final class SizeEstimate {
   /** Number of versions in a sample. */
@@ -27,7 +28,10 @@ final class SizeEstimate {
     createdKeys.add(keys);
   }
 
-  /** Discards the estimate after the range has changed. The next call of {@link #keys} takes a new sample. */
+  /**
+   * Discards the estimate after the range has changed. The next call of {@link #keys} takes a new
+   * sample.
+   */
   void forget() {
     base = UNKNOWN;
   }

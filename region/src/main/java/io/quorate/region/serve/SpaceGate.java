@@ -10,8 +10,9 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks which stores are out of disk space, and determines which regions refuse writes. Every replica stores the
- * region's log, so one full store is enough, as one full member is in etcd. Thread-safe.
+ * Tracks which stores are out of disk space, and determines which regions refuse writes. Every
+ * replica stores the region's log, so one full store is enough, as one full member is in etcd.
+ * Thread-safe.
  */
 public final class SpaceGate {
   private volatile boolean self;
@@ -60,13 +61,19 @@ public final class SpaceGate {
     return lacksDiskSpace(region) || overQuota.test(NamespaceKeys.of(region.range()));
   }
 
-  /** Returns whether the region belongs to a namespace other than {@code default} that has reached its quota. */
+  /**
+   * Returns whether the region belongs to a namespace other than {@code default} that has reached
+   * its quota.
+   */
   boolean isTenantOverQuota(RegionDescriptor region) {
     int namespace = NamespaceKeys.of(region.range());
     return namespace != NamespaceKeys.DEFAULT && overQuota.test(namespace);
   }
 
-  /** Returns whether the cause concerns the cluster or {@code default}. The quota of another namespace does not. */
+  /**
+   * Returns whether the cause concerns the cluster or {@code default}. The quota of another
+   * namespace does not.
+   */
   public boolean raisesAlarm(RegionDescriptor region) {
     return NamespaceKeys.of(region.range()) == NamespaceKeys.DEFAULT
         ? refuses(region)

@@ -18,9 +18,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Refuses a write whose result could not be returned, or that deletes more keys than its sender allows. The sender can then divide it. The
- * keys may change before the write is applied, so no bound of the store's memory depends on this. Runs on the region's mailbox, and reads
- * on the scan threads.
+ * Refuses a write whose result could not be returned, or that deletes more keys than its sender
+ * allows. The sender can then divide it. The keys may change before the write is applied, so no
+ * bound of the store's memory depends on this. Runs on the region's mailbox, and reads on the scan
+ * threads.
  */
 final class WriteSizeCheck {
   private static final long ANY_NUMBER = Integer.MAX_VALUE;
@@ -37,7 +38,8 @@ final class WriteSizeCheck {
   }
 
   /**
-   * Measures a write that may be too large. A retry always passes: an earlier attempt may have been applied.
+   * Measures a write that may be too large. A retry always passes: an earlier attempt may have been
+   * applied.
    *
    * @return whether it has taken the call, and will respond or run {@code resume} on the mailbox
    */

@@ -5,8 +5,8 @@ import io.quorate.concurrent.TokenBucket;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Limits the bytes per second that all regions of a store admit while its compactions are behind. Writes get their turns in
- * the order of their arrival. Uses no clock of its own. Thread-safe.
+ * Limits the bytes per second that all regions of a store admit while its compactions are behind.
+ * Writes get their turns in the order of their arrival. Uses no clock of its own. Thread-safe.
  */
 public final class WriteThrottle {
   /** Returned for a write that would wait too long. */
@@ -34,7 +34,8 @@ public final class WriteThrottle {
   private TokenBucket bytesLeft = new TokenBucket(0, 0);
 
   /**
-   * Sets the limit from a new measurement. It falls in proportion to the backlog, from the rate before the backlog began.
+   * Sets the limit from a new measurement. It falls in proportion to the backlog, from the rate
+   * before the backlog began.
    *
    * @param backlog 0 if compactions keep up, 1 if RocksDB is about to delay writes itself
    * @param seconds time since the last call

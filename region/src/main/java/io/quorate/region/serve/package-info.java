@@ -1,6 +1,6 @@
 /**
- * One replica of a region in service. {@link RegionHost} admits requests and passes each one to its request path.
- * {@link RegionStateMachine} applies the log.
+ * One replica of a region in service. {@link RegionHost} admits requests and passes each one to its
+ * request path. {@link RegionStateMachine} applies the log.
  */
 @Internal
 @NullMarked

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a busy region is split below its limits, to give work to a store that has no region to lead. Small data stay in one
- * region, where transactions and watches cost less. Not thread-safe.
+ * Decides whether a busy region is split below its limits, to give work to a store that has no
+ * region to lead. Small data stay in one region, where transactions and watches cost less. Not
+ * thread-safe.
  *
  * @hidden
  */
@@ -39,13 +40,17 @@ public final class EarlySplit {
             .count();
   }
 
-  /** Adds the load since the last check. Returns a key that divides it, if the region has been busy for long enough. */
+  /**
+   * Adds the load since the last check. Returns a key that divides it, if the region has been busy
+   * for long enough.
+   */
   public Optional<Bytes> addLoad(KeyRange region, LoadSample.Window window, double seconds) {
     return load.look(region, window, seconds, limits);
   }
 
   /**
-   * Returns whether the region has enough live data. After true, the caller splits it and drops this object.
+   * Returns whether the region has enough live data. After true, the caller splits it and drops
+   * this object.
    *
    * @param measure scans the region; called only if the data may have grown enough
    */

@@ -7,11 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decides from the recent load whether a hot region is split, and at which key. Not thread-safe. */
+/**
+ * Decides from the recent load whether a hot region is split, and at which key. Not thread-safe.
+ */
 public final class LoadHistory {
   /** Number of consecutive checks that must find the region hot. */
   static final int HOT_CHECKS = 10;
-  /** A part is split again only if it carries so much more than its share of the load before the last split. */
+  /**
+   * A part is split again only if it carries so much more than its share of the load before the
+   * last split.
+   */
   private static final double MIN_GAIN = 1.25;
 
   private final List<KeyRange> samples = new ArrayList<>();
@@ -20,7 +25,10 @@ public final class LoadHistory {
   private double requests;
 
   private double seconds;
-  /** Requests per second of this part before the last split; 0 if there was none. Doubles when the parts are merged. */
+  /**
+   * Requests per second of this part before the last split; 0 if there was none. Doubles when the
+   * parts are merged.
+   */
   private double share;
 
   private @Nullable KeyRange range;
@@ -43,7 +51,8 @@ public final class LoadHistory {
    * Adds the load since the last check.
    *
    * @param elapsed seconds since the last check
-   * @return split key, if the region was hot in {@link #HOT_CHECKS} consecutive checks and a key divides the load
+   * @return split key, if the region was hot in {@link #HOT_CHECKS} consecutive checks and a key
+   *     divides the load
    */
   public Optional<Bytes> look(
       KeyRange region, LoadSample.Window window, double elapsed, SplitLimits limits) {

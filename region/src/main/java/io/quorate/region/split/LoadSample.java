@@ -6,7 +6,9 @@ import java.util.List;
 
 /** Counts the requests of a region and samples their keys. Not thread-safe. */
 public final class LoadSample {
-  /** Number of samples per check. Several checks together are enough to find the middle of the load. */
+  /**
+   * Number of samples per check. Several checks together are enough to find the middle of the load.
+   */
   static final int SAMPLES = 20;
 
   private long requests;

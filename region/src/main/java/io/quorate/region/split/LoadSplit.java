@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the split key of a hot region, with about half of the load on each side and few requests that span the key.
- * Pure.
+ * Chooses the split key of a hot region, with about half of the load on each side and few requests
+ * that span the key. Pure.
  */
 public final class LoadSplit {
   /** Maximum difference between left and right, as a share of both. */
@@ -22,7 +22,8 @@ public final class LoadSplit {
    *
    * @param region range to split
    * @param samples ranges of sampled requests
-   * @return empty if no key divides the load: because of a single hot key, or of ranges that span all keys
+   * @return empty if no key divides the load: because of a single hot key, or of ranges that span
+   *     all keys
    */
   public static Optional<Bytes> choose(KeyRange region, List<KeyRange> samples) {
     Bytes best = null;
@@ -40,7 +41,10 @@ public final class LoadSplit {
     return Optional.ofNullable(best);
   }
 
-  /** Returns the score of a key. Lower is better; {@code Double.MAX_VALUE} means that the key is unsuitable. */
+  /**
+   * Returns the score of a key. Lower is better; {@code Double.MAX_VALUE} means that the key is
+   * unsuitable.
+   */
   private static double score(Bytes key, List<KeyRange> samples) {
     int left = 0;
     int right = 0;

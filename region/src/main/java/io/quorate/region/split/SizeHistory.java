@@ -3,8 +3,8 @@ package io.quorate.region.split;
 import io.quorate.region.storage.KeySizeHistogram;
 
 /**
- * Decides when the live data of a region are measured anew, since that scans all versions. The stored size includes old versions, so
- * alone it says little about the live data. Not thread-safe.
+ * Decides when the live data of a region are measured anew, since that scans all versions. The
+ * stored size includes old versions, so alone it says little about the live data. Not thread-safe.
  */
 public final class SizeHistory {
   /** The live data are measured again when they may have grown by this part of the limit. */

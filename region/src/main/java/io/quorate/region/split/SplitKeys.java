@@ -16,7 +16,9 @@ public final class SplitKeys {
 
   private SplitKeys() {}
 
-  /** Returns the key that divides the data into halves; empty if the region has fewer than two keys. */
+  /**
+   * Returns the key that divides the data into halves; empty if the region has fewer than two keys.
+   */
   public static Optional<Bytes> middle(KeySizeHistogram size) {
     return nearest(size, size.bytes() / 2).map(KeySizeHistogram.Mark::key);
   }
@@ -32,8 +34,9 @@ public final class SplitKeys {
   }
 
   /**
-   * Returns the keys that split a region into parts of about equal size, below the limit. Empty if the region is not
-   * too large. Each part has at least half of the limit, so that it is soon neither split nor merged again.
+   * Returns the keys that split a region into parts of about equal size, below the limit. Empty if
+   * the region is not too large. Each part has at least half of the limit, so that it is soon
+   * neither split nor merged again.
    */
   public static List<Bytes> bySize(KeySizeHistogram size, SplitLimits limits) {
     long parts = Math.max(parts(size.bytes(), limits.bytes()), parts(size.keys(), limits.keys()));
@@ -57,7 +60,10 @@ public final class SplitKeys {
     return keys;
   }
 
-  /** Returns keys that divide the leases into parts of at most half the limit, or into as many as one split allows. */
+  /**
+   * Returns keys that divide the leases into parts of at most half the limit, or into as many as
+   * one split allows.
+   */
   public static List<Bytes> byLeases(long[] ids, int limit) {
     if (ids.length <= limit) {
       return List.of();
@@ -69,7 +75,10 @@ public final class SplitKeys {
         .toList();
   }
 
-  /** Returns the number of parts: one below the limit, otherwise parts of about two thirds of the limit. */
+  /**
+   * Returns the number of parts: one below the limit, otherwise parts of about two thirds of the
+   * limit.
+   */
   private static long parts(long has, long limit) {
     return has < limit ? 1 : Math.max(2, ceilDiv(3 * has, 2 * limit));
   }

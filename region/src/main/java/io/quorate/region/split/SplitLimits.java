@@ -7,7 +7,8 @@ package io.quorate.region.split;
  * @param keys number of keys ({@code region-split-keys})
  * @param loadRequests requests per second, over several seconds ({@code split-load-threshold})
  * @param loadBytes bytes read and written per second, over several seconds
- * @param maxBytes size up to which {@code bytes} grows with the cluster ({@code region-max-split-size})
+ * @param maxBytes size up to which {@code bytes} grows with the cluster
+ *     ({@code region-max-split-size})
  */
 public record SplitLimits(long bytes, long keys, long loadRequests, long loadBytes, long maxBytes) {
   private static final long MIN_BYTES = 1024;
@@ -30,16 +31,18 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
   }
 
   /**
-   * Returns the defaults. Size and keys are those of TiKV. Its 3,000 requests per second would be too few: one group
-   * handles several times as many on two cores (docs/benchmarks.md), and more groups only mean smaller batches.
+   * Returns the defaults. Size and keys are those of TiKV. Its 3,000 requests per second would be
+   * too few: one group handles several times as many on two cores (docs/benchmarks.md), and more
+   * groups only mean smaller batches.
    */
   public static SplitLimits defaults() {
     return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30);
   }
 
   /**
-   * Returns the limits for a cluster of a given size. Small regions spread a young cluster over its stores. Once each store leads
-   * some, more groups only make batches smaller. So size and keys double with each further region per store.
+   * Returns the limits for a cluster of a given size. Small regions spread a young cluster over its
+   * stores. Once each store leads some, more groups only make batches smaller. So size and keys
+   * double with each further region per store.
    *
    * @param regionsPerStore number of the cluster's regions, divided by the number of its stores
    */

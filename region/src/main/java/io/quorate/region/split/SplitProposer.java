@@ -1,5 +1,6 @@
 package io.quorate.region.split;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
@@ -16,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes splits of one region, one at a time, each for the epoch for which it was planned. Runs on the region's
- * mailbox.
+ * Proposes splits of one region, one at a time, each for the epoch for which it was planned. Runs
+ * on the region's mailbox.
  */
 public final class SplitProposer {
   private final ReplicatedLog<EntryResult> raft;
@@ -42,21 +43,23 @@ public final class SplitProposer {
           new LogException(LogException.Kind.NOT_LEADER, "this replica is not the leader"));
     } else if (parts(store.changes().judge(split), done) != null) {
       splitting = done;
-      var unused = raft.propose(ControlCodec.encode(split), term)
-          .whenComplete((result, failure) -> {
-            if (result == null) {
-              done.completeExceptionally(LogFailures.unwrap(failure));
-            } else {
-              List<RegionDescriptor> parts = parts(result.outcomes().get(0), done);
-              if (parts != null) {
-                done.complete(parts);
-              }
-            }
-          });
+      Futures.onComplete(raft.propose(ControlCodec.encode(split), term), (result, failure) -> {
+        if (result == null) {
+          done.completeExceptionally(LogFailures.unwrap(failure));
+        } else {
+          List<RegionDescriptor> parts = parts(result.outcomes().get(0), done);
+          if (parts != null) {
+            done.complete(parts);
+          }
+        }
+      });
     }
   }
 
-  /** Returns the parts of a successful split. Otherwise fails the future with the reason and returns null. */
+  /**
+   * Returns the parts of a successful split. Otherwise fails the future with the reason and returns
+   * null.
+   */
   private static @Nullable List<RegionDescriptor> parts(
       Outcome outcome, CompletableFuture<?> done) {
     if (outcome instanceof Outcome.Split split) {
@@ -70,11 +73,11 @@ public final class SplitProposer {
   }
 
   /**
-   * Proposes an empty entry. With it, the other replicas learn immediately that the split is committed. They start the
-   * new regions, whose votes are already requested.
+   * Proposes an empty entry. With it, the other replicas learn immediately that the split is
+   * committed. They start the new regions, whose votes are already requested.
    */
   public void nudge(long term) {
-    var unused =
-        raft.propose(LogCodec.encode(LogCommands.of(store.descriptor().epoch(), List.of())), term);
+    Futures.ignore(
+        raft.propose(LogCodec.encode(LogCommands.of(store.descriptor().epoch(), List.of())), term));
   }
 }

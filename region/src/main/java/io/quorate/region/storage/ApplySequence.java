@@ -3,8 +3,9 @@ package io.quorate.region.storage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Lets a reader detect whether its region was written during the read. The sequence is odd while a write is in
- * progress, and different after it. Only the region's apply thread changes it; any thread may read it.
+ * Lets a reader detect whether its region was written during the read. The sequence is odd while a
+ * write is in progress, and different after it. Only the region's apply thread changes it; any
+ * thread may read it.
  */
 final class ApplySequence {
   private final AtomicLong sequence = new AtomicLong();

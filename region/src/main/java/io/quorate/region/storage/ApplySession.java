@@ -43,8 +43,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Applies committed commands in one write. Each sees the effects of earlier ones. Apply thread only.
- * Without {@link #commit()}, or the write of {@link #prepareCommit}, it has no effect.
+ * Applies committed commands in one write. Each sees the effects of earlier ones. Apply thread
+ * only. Without {@link #commit()}, or the write of {@link #prepareCommit}, it has no effect.
  */
 public final class ApplySession implements RegionView, AutoCloseable {
   /** Maximum size in bytes that is reserved for a write in advance. */
@@ -122,8 +122,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   /**
-   * Applies commands of an entry until the session must write, and returns their outcomes. A new session applies at least
-   * one. If some remain, the session must be committed, and a new one continues.
+   * Applies commands of an entry until the session must write, and returns their outcomes. A new
+   * session applies at least one. If some remain, the session must be committed, and a new one
+   * continues.
    *
    * @param from number of the commands that earlier sessions have applied
    */
@@ -172,7 +173,10 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return outcomes;
   }
 
-  /** A duplicate is recognized by the stored records alone, so that the borders of batches do not matter. */
+  /**
+   * A duplicate is recognized by the stored records alone, so that the borders of batches do not
+   * matter.
+   */
   private boolean mustWriteBefore(LoggedCommand command) {
     return budget.isSpentInsideEntry()
         || (budget.isLimited() && dedupeEntries.isPending(command.idempotencyKey()));
@@ -215,8 +219,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   /**
-   * Applies an entry that raises the region's epoch, in one write. The session must be new, and cannot be used
-   * afterwards.
+   * Applies an entry that raises the region's epoch, in one write. The session must be new, and
+   * cannot be used afterwards.
    */
   public void raiseEpoch(long entryIndex, long entryTerm, RaiseEpoch raise) {
     committed = true;
@@ -229,12 +233,18 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return changes.mutations();
   }
 
-  /** Returns the deletions whose keys are in no list of this session, see {@link RegionView#writeBudget}. */
+  /**
+   * Returns the deletions whose keys are in no list of this session, see
+   * {@link RegionView#writeBudget}.
+   */
   public List<BulkDeletion> bulkDeletions() {
     return deletions.all();
   }
 
-  /** Returns the ranges with changes that are missing from the {@link #events}. Watchers must read those from disk. */
+  /**
+   * Returns the ranges with changes that are missing from the {@link #events}. Watchers must read
+   * those from disk.
+   */
   public List<KeyRange> unlistedChanges() {
     return deletions.isEmpty()
         ? changes.omitted()
@@ -292,7 +302,10 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return changed;
   }
 
-  /** Writes all effects and the applied position in one write. Readers see them when the method returns. */
+  /**
+   * Writes all effects and the applied position in one write. Readers see them when the method
+   * returns.
+   */
   public void commit() {
     commit(() -> {});
   }
@@ -300,8 +313,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
   /**
    * Commits like {@link #commit()}, for a region with watchers.
    *
-   * @param shown runs before any lock is released; until then the locks keep the resolved revision below the new
-   *     versions
+   * @param shown runs before any lock is released; until then the locks keep the resolved revision
+   *     below the new versions
    */
   public void commit(Runnable shown) {
     committed = true;
@@ -334,8 +347,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   /**
-   * Returns the write that {@link #commit()} would make. If the caller makes it, it must call {@link #finishCommit}. The
-   * session may be closed before both. It must have no {@link #unlistedChanges}.
+   * Returns the write that {@link #commit()} would make. If the caller makes it, it must call
+   * {@link #finishCommit}. The session may be closed before both. It must have no
+   * {@link #unlistedChanges}.
    */
   public SharedWrite prepareCommit() {
     if (!unlistedChanges().isEmpty()) {

@@ -6,8 +6,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Writes the effects of applied entries, alone or together with other regions. The replica keeps the ownership of its
- * range from before the write until its state in memory is updated. Not thread-safe.
+ * Writes the effects of applied entries, alone or together with other regions. The replica keeps
+ * the ownership of its range from before the write until its state in memory is updated. Not
+ * thread-safe.
  */
 final class ApplyWrite implements SharedWrite {
   private final RegionStore region;
@@ -17,7 +18,8 @@ final class ApplyWrite implements SharedWrite {
   private final long resultBytes;
 
   /**
-   * @param valid returns whether the records may still be written; called under the lock of the ownership
+   * @param valid returns whether the records may still be written; called under the lock of the
+   *     ownership
    * @param resultBytes size of the results that wait for the write
    */
   ApplyWrite(
@@ -34,7 +36,8 @@ final class ApplyWrite implements SharedWrite {
   }
 
   /**
-   * Makes a write of its own. The caller has held the ownership since before it created the records.
+   * Makes a write of its own. The caller has held the ownership since before it created the
+   * records.
    *
    * @param write writes the records
    */

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The bulk deletions of the last command of an {@link ApplySession}. Reads their keys again for the write, and writes their
- * records in parts. So the memory does not grow with the number of keys. Not thread-safe.
+ * The bulk deletions of the last command of an {@link ApplySession}. Reads their keys again for the
+ * write, and writes their records in parts. So the memory does not grow with the number of keys.
+ * Not thread-safe.
  */
 final class BulkDeletions {
   private final SharedStore store;
@@ -39,7 +40,10 @@ final class BulkDeletions {
     this.pending = pending;
   }
 
-  /** Adds a deletion. That of a lease must be the only write of the session, since no read sees it before the commit. */
+  /**
+   * Adds a deletion. That of a lease must be the only write of the session, since no read sees it
+   * before the commit.
+   */
   void add(BulkDeletion deletion, IdempotencyKey idempotencyKey) {
     if (!deletion.isOfLease()) {
       pending.add(deletion);
@@ -57,8 +61,8 @@ final class BulkDeletions {
   }
 
   /**
-   * Adds the records of all deletions, and removes their keys from the cache. The region's write must have begun, so that
-   * no reader caches the keys again.
+   * Adds the records of all deletions, and removes their keys from the cache. The region's write
+   * must have begun, so that no reader caches the keys again.
    *
    * @param copyBytes size of the replaced versions that are kept in memory
    */
@@ -123,7 +127,10 @@ final class BulkDeletions {
     store.cache().remove(key);
   }
 
-  /** Removes the index entries of a deleted version, except those that the key's last version has written again. */
+  /**
+   * Removes the index entries of a deleted version, except those that the key's last version has
+   * written again.
+   */
   private void detach(WriteBatchEncoder batch, Bytes key, Version deleted, Version last) {
     if (deleted.lease() != 0 && deleted.lease() != last.lease()) {
       batch.delete(store.database().leaseId(), LeaseColumnFamily.key(deleted.lease(), key));

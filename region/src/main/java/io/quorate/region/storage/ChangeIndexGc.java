@@ -22,8 +22,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Removes old versions by the change index, from the GC checkpoint up to the GC safe point, in steps. A step may end inside
- * a revision. Owned by a {@link GcPass}.
+ * Removes old versions by the change index, from the GC checkpoint up to the GC safe point, in
+ * steps. A step may end inside a revision. Owned by a {@link GcPass}.
  */
 /*
  * The index names the version that a put replaced. But restored and copied versions can share a position, and then hide each
@@ -35,7 +35,10 @@ final class ChangeIndexGc implements GcPass.Work {
   private final RegionDescriptor region;
   private final long goal;
 
-  /** Last revision whose changes make the versions under them removable: the goal, or the GC safe point. */
+  /**
+   * Last revision whose changes make the versions under them removable: the goal, or the GC safe
+   * point.
+   */
   private final long lastReplacing;
 
   private final Supplier<Removals> newRemovals;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the changes of one region's keys after a position, in the change index or in the versions. Thread-safe; its
- * results are not.
+ * Finds the changes of one region's keys after a position, in the change index or in the versions.
+ * Thread-safe; its results are not.
  */
 public final class ChangeReader {
   private final SharedStore store;
@@ -33,14 +33,14 @@ public final class ChangeReader {
   }
 
   /**
-   * Reads the change index after a position, including the entries under the ids of former regions. Entries of keys
-   * outside the region's range may be included, so the caller must check the range. Complete down to the GC safe point,
-   * which the caller must check <em>after</em> reading.
+   * Reads the change index after a position, including the entries under the ids of former regions.
+   * Entries of keys outside the region's range may be included, so the caller must check the range.
+   * Complete down to the GC safe point, which the caller must check <em>after</em> reading.
    *
    * @param after position of the last change that is not needed
    * @param upTo last revision to return; everything up to it must be applied
-   * @return a scan that must be closed; empty if the index of this store may be incomplete (decision 9), see {@link
-   *     #scan}
+   * @return a scan that must be closed; empty if the index of this store may be incomplete
+   *     (decision 9), see {@link #scan}
    */
   public Optional<ChangeScan> changes(ChangeRevision after, long upTo) {
     Lineage lineage = store.lineage(region.descriptor().id());
@@ -74,7 +74,8 @@ public final class ChangeReader {
   }
 
   /**
-   * Finds the earliest changes of a range after a position in the versions themselves. Reads the whole range.
+   * Finds the earliest changes of a range after a position in the versions themselves. Reads the
+   * whole range.
    *
    * @param range must be inside the region's range
    * @param max maximum number of changes to return

@@ -10,8 +10,8 @@ import io.quorate.region.mvcc.Version;
 import java.util.Optional;
 
 /**
- * Encodes the column family {@code changes}: {@code region ‖ revision ‖ sub → format ‖ kind ‖ user key ‖ checksum}.
- * Format 2 has the position of the replaced version before the key. Stateless.
+ * Encodes the column family {@code changes}: {@code region ‖ revision ‖ sub → format ‖ kind ‖ user
+ * key ‖ checksum}. Format 2 has the position of the replaced version before the key. Stateless.
  */
 final class ChangeRecord {
   private static final int FORMAT = 1;
@@ -28,8 +28,8 @@ final class ChangeRecord {
    *
    * @param key user key
    * @param delete whether the key was deleted
-   * @param replaced position of the live version that the change replaced: {@link #NOTHING} if there was none, empty if it
-   *     is not recorded
+   * @param replaced position of the live version that the change replaced: {@link #NOTHING} if
+   *     there was none, empty if it is not recorded
    */
   record Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {
     Change(Bytes key, boolean delete) {
@@ -60,7 +60,10 @@ final class ChangeRecord {
         .toByteArray();
   }
 
-  /** Encodes a change with the version that it replaced. Needs feature level {@link Protocol#HEAD_INDEX}. */
+  /**
+   * Encodes a change with the version that it replaced. Needs feature level
+   * {@link Protocol#HEAD_INDEX}.
+   */
   static byte[] encode(Mutation mutation, Version replaced) {
     Version live = replaced.orAbsent();
     return new ByteWriter(16 + mutation.key().length())

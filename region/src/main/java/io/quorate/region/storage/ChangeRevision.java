@@ -1,7 +1,8 @@
 package io.quorate.region.storage;
 
 /**
- * Position of a change in a region's history: ordered by revision, then by position within the revision. Pure.
+ * Position of a change in a region's history: ordered by revision, then by position within the
+ * revision. Pure.
  *
  * @param revision revision of the change
  * @param sub position of the operation within the revision, from 0

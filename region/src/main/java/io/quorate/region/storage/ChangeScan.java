@@ -11,8 +11,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Iterates over the change index of one or several region ids, in the order of the changes. Shows the state at its
- * creation. {@link ChangeReader#changes} has checked whether the index is complete. Not thread-safe. Must be closed.
+ * Iterates over the change index of one or several region ids, in the order of the changes. Shows
+ * the state at its creation. {@link ChangeReader#changes} has checked whether the index is
+ * complete. Not thread-safe. Must be closed.
  */
 public final class ChangeScan implements AutoCloseable {
   private final List<Lane> lanes = new ArrayList<>();

@@ -15,7 +15,8 @@ import io.quorate.region.transaction.TxnKeyError;
 import java.util.Optional;
 
 /**
- * Evaluates commands on the applied state of a region, outside of apply, and writes nothing. Thread-safe. Blocks on disk I/O.
+ * Evaluates commands on the applied state of a region, outside of apply, and writes nothing.
+ * Thread-safe. Blocks on disk I/O.
  *
  * @hidden
  */
@@ -42,8 +43,8 @@ public final class CommandReader {
   }
 
   /**
-   * Reads the outcome of a command that was applied at the revision. The caller must check afterwards that the GC safe point
-   * has not passed what it has read.
+   * Reads the outcome of a command that was applied at the revision. The caller must check
+   * afterwards that the GC safe point has not passed what it has read.
    */
   public Outcome replay(Command command, long revision, long resultBytes) {
     ApplyPosition applied = new ApplyPosition(region.appliedIndex(), revision);
@@ -51,12 +52,17 @@ public final class CommandReader {
         .outcome();
   }
 
-  /** Returns the {@link DeletionCost} that a command would have now, or any number above the limit. */
+  /**
+   * Returns the {@link DeletionCost} that a command would have now, or any number above the limit.
+   */
   public long deletionCost(Command command, long limit) {
     return new DeletionCost(region, versions, database, limit).of(command);
   }
 
-  /** Returns the refusal of a command that is too large now, with this limit for its {@link Result#heapBytes}. Stops reading at the limit. */
+  /**
+   * Returns the refusal of a command that is too large now, with this limit for its
+   * {@link Result#heapBytes}. Stops reading at the limit.
+   */
   public Optional<Refusal> checkSize(Command command, long limit) {
     ApplyPosition next = new ApplyPosition(region.appliedIndex(), Long.MAX_VALUE - 1);
     RevisionView view =

@@ -6,7 +6,10 @@ import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
-/** Measures how close RocksDB is to delaying writes, which would also delay commits and the reads that wait for them. Stateless. */
+/**
+ * Measures how close RocksDB is to delaying writes, which would also delay commits and the reads
+ * that wait for them. Stateless.
+ */
 public final class CompactionBacklog {
   /** Number of flushed files from which writers are slowed. */
   private static final int FIRST_FILES =

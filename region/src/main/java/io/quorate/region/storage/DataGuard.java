@@ -3,8 +3,8 @@ package io.quorate.region.storage;
 import java.io.IOException;
 
 /**
- * Orders the threads that write, replace or remove the data of one replica, and lets readers, which take no lock, detect these changes.
- * Thread-safe. The ownership is taken before the GC lock.
+ * Orders the threads that write, replace or remove the data of one replica, and lets readers, which
+ * take no lock, detect these changes. Thread-safe. The ownership is taken before the GC lock.
  */
 final class DataGuard {
   private final ReplicaOwnership replicaOwnership = new ReplicaOwnership();
@@ -13,7 +13,9 @@ final class DataGuard {
   private final ApplySequence removalSequence = new ApplySequence();
   private volatile boolean retired;
 
-  /** Replaces all data. Returns false, without doing so, if the replica no longer owns its range. */
+  /**
+   * Replaces all data. Returns false, without doing so, if the replica no longer owns its range.
+   */
   boolean replace(RegionStore.Install install) throws IOException {
     if (!replicaOwnership.acquire()) {
       return false;
@@ -49,17 +51,26 @@ final class DataGuard {
     return retired;
   }
 
-  /** Returns the sequence that changes when data is removed: odd during the removal, different after it. */
+  /**
+   * Returns the sequence that changes when data is removed: odd during the removal, different after
+   * it.
+   */
   ApplySequence removalSequence() {
     return removalSequence;
   }
 
-  /** Returns the lock that is held while the GC checkpoint, or the data that it describes, is changed. */
+  /**
+   * Returns the lock that is held while the GC checkpoint, or the data that it describes, is
+   * changed.
+   */
   Object gcLock() {
     return gcLock;
   }
 
-  /** Returns the lock that is held while the region is written, also by its left neighbour during a merge. */
+  /**
+   * Returns the lock that is held while the region is written, also by its left neighbour during a
+   * merge.
+   */
   ReplicaOwnership ownership() {
     return replicaOwnership;
   }

@@ -13,7 +13,10 @@ record DataMark(RegionDescriptor region, long readMark) {
     return new DataMark(replica.descriptor(), readMark);
   }
 
-  /** Returns whether the replica still has this range and data. The result holds as long as the caller has the GC lock. */
+  /**
+   * Returns whether the replica still has this range and data. The result holds as long as the
+   * caller has the GC lock.
+   */
   boolean isCurrent(RegionStore replica) {
     return !replica.guard().isRetired()
         && replica.isWholeSince(readMark)

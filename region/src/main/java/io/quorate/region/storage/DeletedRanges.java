@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Hides ranges whose deletion is committed, but has not written all tombstones yet. So reads need not wait for a large
- * deletion. Shows the locks at its creation, which must be before the data is read. Immutable.
+ * Hides ranges whose deletion is committed, but has not written all tombstones yet. So reads need
+ * not wait for a large deletion. Shows the locks at its creation, which must be before the data is
+ * read. Immutable.
  */
 final class DeletedRanges implements VersionSource {
   private final VersionSource base;

@@ -20,8 +20,8 @@ import io.quorate.region.storage.format.Head;
 import io.quorate.region.transaction.ReadWriteSet;
 
 /**
- * Estimates the disk space that a deletion takes until garbage collection: its tombstones, and the copies of short values.
- * Not thread-safe. Blocks on disk I/O. Used once.
+ * Estimates the disk space that a deletion takes until garbage collection: its tombstones, and the
+ * copies of short values. Not thread-safe. Blocks on disk I/O. Used once.
  *
  * @hidden
  */
@@ -33,7 +33,9 @@ public final class DeletionCost {
   /** A range with more keys is estimated by the size of its files. */
   private static final int COUNTED_KEYS = 1024;
 
-  /** The files may be compressed, and short keys need more for their tombstones than for themselves. */
+  /**
+   * The files may be compressed, and short keys need more for their tombstones than for themselves.
+   */
   public static final int FILE_FACTOR = 2;
 
   private final RegionStore region;
@@ -49,7 +51,10 @@ public final class DeletionCost {
     this.limit = limit;
   }
 
-  /** Returns the cost of the command in the current state, or any number above the limit. 0 if it deletes nothing. */
+  /**
+   * Returns the cost of the command in the current state, or any number above the limit. 0 if it
+   * deletes nothing.
+   */
   long of(Command command) {
     if (command instanceof LeaseKeyCommand.DeleteKeys lease) {
       region.leases().visitKeys(lease.id(), region.descriptor().range(), this::addKey);

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies log entries with commands within a fixed amount of heap. It writes whenever its budget is spent, also between two
- * commands of an entry. The budget decides when a replica writes, never what it writes. Apply thread only. Blocks on disk I/O.
+ * Applies log entries with commands within a fixed amount of heap. It writes whenever its budget is
+ * spent, also between two commands of an entry. The budget decides when a replica writes, never
+ * what it writes. Apply thread only. Blocks on disk I/O.
  *
  * @hidden
  */
@@ -90,7 +91,10 @@ public final class EntryApplier {
     listener.onApplied(session);
   }
 
-  /** Evaluates the entries for a write that other regions share. Returns empty if they exceed the budget. */
+  /**
+   * Evaluates the entries for a write that other regions share. Returns empty if they exceed the
+   * budget.
+   */
   public Optional<Prepared<EntryResult>> prepare(List<LogEntry> entries, long resultBytes) {
     long logBytes = 0;
     for (LogEntry entry : entries) {
@@ -130,7 +134,7 @@ public final class EntryApplier {
       throw new CorruptDataException(
           "region " + id + " lacks its partly applied log entry " + position.startedIndex());
     }
-    var unused = new EntryApplier(region, store.applyBytes(), Listener.NONE)
+    new EntryApplier(region, store.applyBytes(), Listener.NONE)
         .apply(List.of(entry), position.commands(), 0);
   }
 }

@@ -10,15 +10,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans all versions of a range once, without their values, and removes those that the GC safe point allows to remove.
- * Owned by a {@link GcPass}.
+ * Scans all versions of a range once, without their values, and removes those that the GC safe
+ * point allows to remove. Owned by a {@link GcPass}.
  */
 final class FullScanGc implements GcPass.Work {
   private final StoreDatabase database;
   private final KeyRange range;
   private final long goal;
 
-  /** Last revision whose changes make the versions under them removable: the goal, or the GC safe point. */
+  /**
+   * Last revision whose changes make the versions under them removable: the goal, or the GC safe
+   * point.
+   */
   private final long lastReplacing;
 
   private final Supplier<Removals> newRemovals;

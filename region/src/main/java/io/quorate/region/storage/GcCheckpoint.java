@@ -4,12 +4,13 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 
 /**
- * Progress of garbage collection for one replica's region. Stored in the column family {@code meta} under kind {@code
- * h}, and sent with snapshots, since it describes their data.
+ * Progress of garbage collection for one replica's region. Stored in the column family {@code meta}
+ * under kind {@code h}, and sent with snapshots, since it describes their data.
  *
- * @param upTo no key has more than one version at or below this revision, and none has a tombstone there
- * @param notedFrom all changes above this revision are in this store's change index under the region's own id; earlier
- *     ones may be missing or under other ids
+ * @param upTo no key has more than one version at or below this revision, and none has a tombstone
+ *     there
+ * @param notedFrom all changes above this revision are in this store's change index under the
+ *     region's own id; earlier ones may be missing or under other ids
  */
 public record GcCheckpoint(long upTo, long notedFrom) {
   /** Checkpoint of a region that starts empty. */
@@ -17,7 +18,10 @@ public record GcCheckpoint(long upTo, long notedFrom) {
 
   private static final int FORMAT = 1;
 
-  /** Returns whether the change index may lack changes that must still be collected. Then all keys must be scanned. */
+  /**
+   * Returns whether the change index may lack changes that must still be collected. Then all keys
+   * must be scanned.
+   */
   boolean needsScan() {
     return upTo < notedFrom;
   }

@@ -13,9 +13,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Removes old versions from one replica, step by step. Of the versions below the GC safe point, each key keeps only the
- * newest one, and none if that is a tombstone or was replaced at the safe point. Then the index entries of these changes are removed. Versions written
- * exactly at the safe point stay. Not thread-safe.
+ * Removes old versions from one replica, step by step. Of the versions below the GC safe point,
+ * each key keeps only the newest one, and none if that is a tombstone or was replaced at the safe
+ * point. Then the index entries of these changes are removed. Versions written exactly at the safe
+ * point stay. Not thread-safe.
  */
 /*
  * There are two methods. If the change index contains all changes since the last pass under the region's own id, only
@@ -36,7 +37,10 @@ import org.rocksdb.WriteBatch;
  */
 public final class GcPass {
 
-  /** Number of steps after which processed index entries are removed. The rest is removed at the end. */
+  /**
+   * Number of steps after which processed index entries are removed. The rest is removed at the
+   * end.
+   */
   private static final int STEPS_PER_TRIM = 64;
 
   private final SharedStore store;
@@ -56,7 +60,8 @@ public final class GcPass {
      * Continues the work.
      *
      * @param records approximate number of records to visit
-     * @return revision below the goal up to which the region is clean; empty when everything is done
+     * @return revision below the goal up to which the region is clean; empty when everything is
+     *     done
      */
     OptionalLong step(int records) throws RocksDBException;
 
@@ -103,7 +108,7 @@ public final class GcPass {
       // The region comes from a build without GC checkpoints. It is unknown where its earlier
       // changes are indexed, but from now on the index is complete.
       GcCheckpoint unknown = new GcCheckpoint(0, now.position().lastRevision());
-      var unused = writeCheckpoint(store, region, mark, null, unknown, batch -> {});
+      writeCheckpoint(store, region, mark, null, unknown, batch -> {});
       return Optional.empty();
     }
     return now.gcSafePoint() > 0 && isDue(recorded, now.gcSafePoint() - 1)
@@ -205,8 +210,8 @@ public final class GcPass {
   }
 
   /**
-   * Estimates how many removed versions still occupy space in the region's files, because RocksDB has not compacted
-   * them yet. Reads only metadata.
+   * Estimates how many removed versions still occupy space in the region's files, because RocksDB
+   * has not compacted them yet. Reads only metadata.
    */
   public long removedInFiles() {
     return store.database().removals(mark.region().range());

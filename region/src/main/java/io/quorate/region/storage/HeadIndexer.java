@@ -18,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts what older builds have written in one replica, step by step, while the replica serves. Gives each key its head, and
- * moves short newest versions into their heads if the store allows that. Each step is one atomic write that changes the result of
- * no read. Starts again after a crash. Not thread-safe.
+ * Converts what older builds have written in one replica, step by step, while the replica serves.
+ * Gives each key its head, and moves short newest versions into their heads if the store allows
+ * that. Each step is one atomic write that changes the result of no read. Starts again after a
+ * crash. Not thread-safe.
  *
- * <p>Must run on the thread of garbage collection. Otherwise a key could be deleted and collected between the read of its
- * version and the write of its head.
+ * <p>Must run on the thread of garbage collection. Otherwise a key could be deleted and collected
+ * between the read of its version and the write of its head.
  */
 public final class HeadIndexer {
   private static final Logger LOG = LoggerFactory.getLogger(HeadIndexer.class);
@@ -72,7 +73,8 @@ public final class HeadIndexer {
   /**
    * Converts the next keys. Blocks on disk I/O.
    *
-   * @return whether the indexer has ended: all keys are done, or the replica has changed and needs a new indexer
+   * @return whether the indexer has ended: all keys are done, or the replica has changed and needs
+   *     a new indexer
    */
   public boolean step(int maxKeys) {
     List<Found> found = new ArrayList<>();

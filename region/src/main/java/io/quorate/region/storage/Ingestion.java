@@ -25,8 +25,8 @@ import org.rocksdb.SstFileWriter;
 import org.rocksdb.WriteBatch;
 
 /**
- * Adds the versions of a bulk load as sorted files. They need no memtable and no flush, and RocksDB can put them
- * into its last level at once. Thread-safe. Blocks on disk I/O.
+ * Adds the versions of a bulk load as sorted files. They need no memtable and no flush, and RocksDB
+ * can put them into its last level at once. Thread-safe. Blocks on disk I/O.
  */
 /*
  * The files are durable before the write with the applied index. So a marker with their range is synced first, and removed by that
@@ -58,7 +58,8 @@ final class Ingestion {
   }
 
   /**
-   * Ingests versions. The caller holds the replica's ownership, and its next write must delete {@link RegionMeta#INGESTING}.
+   * Ingests versions. The caller holds the replica's ownership, and its next write must delete
+   * {@link RegionMeta#INGESTING}.
    *
    * @param sorted in key order, each key once, in a range without versions
    */

@@ -33,7 +33,10 @@ public record KeySizeHistogram(
     marks = List.copyOf(marks);
   }
 
-  /** Builds a histogram from the versions in key order. Removes marks when there are too many. Not thread-safe. */
+  /**
+   * Builds a histogram from the versions in key order. Removes marks when there are too many. Not
+   * thread-safe.
+   */
   public static final class Builder {
     private final List<Mark> marks = new ArrayList<>();
     private long versions;

@@ -5,11 +5,13 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.format.Head;
 
 /**
- * Decides where a store keeps values, and which replica looks them up. The stores of a cluster may differ in it.
+ * Decides where a store keeps values, and which replica looks them up. The stores of a cluster may
+ * differ in it.
  *
  * @param inPlaceBytes maximum length of a newest value that is stored in its head
  * @param blobBytes length from which a value is stored in a blob file
- * @param hintedPuts number of puts from which a log entry has hints. Reading them takes another thread, which would delay a single put
+ * @param hintedPuts number of puts from which a log entry has hints. Reading them takes another
+ *     thread, which would delay a single put
  * @hidden
  */
 @Internal
@@ -23,7 +25,10 @@ public record LayoutLimits(int inPlaceBytes, int blobBytes, int hintedPuts) {
     }
   }
 
-  /** Tombstones are always in {@code data}, where garbage collection finds them above the versions that they hide. */
+  /**
+   * Tombstones are always in {@code data}, where garbage collection finds them above the versions
+   * that they hide.
+   */
   boolean fitsInPlace(Version version) {
     return version.isLive() && version.value().length() <= inPlaceBytes;
   }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.rocksdb.WriteBatch;
 
 /**
- * Commits a merge on one replica in one write, so that a crash leaves either two regions or one. Created for one merge,
- * on the apply thread of the left region.
+ * Commits a merge on one replica in one write, so that a crash leaves either two regions or one.
+ * Created for one merge, on the apply thread of the left region.
  */
 /*
  * No data moves, since it is stored by key. The left region gets the descriptor of both ranges and the combined

@@ -11,8 +11,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Combines the records of two merged regions, except descriptor, position and merge state. This is the complete list of
- * records that a region stores under its own id: every new kind must be added here. Stateless.
+ * Combines the records of two merged regions, except descriptor, position and merge state. This is
+ * the complete list of records that a region stores under its own id: every new kind must be added
+ * here. Stateless.
  */
 /*
  * Records stored by key (data, lock, txn, dedupe) stay where they are. The right region's changes remain indexed under
@@ -20,8 +21,8 @@ import org.rocksdb.WriteBatch;
  */
 final class MergedRegionRecords {
   /**
-   * The two regions at the write that merges them. The right region is frozen, so its records are the same on all
-   * replicas.
+   * The two regions at the write that merges them. The right region is frozen, so its records are
+   * the same on all replicas.
    *
    * @param leftRevision last revision of the left region
    * @param rightRevision last revision of the right region
@@ -62,8 +63,8 @@ final class MergedRegionRecords {
   }
 
   /**
-   * The region is clean up to the lesser checkpoint. The change index is complete under the left region's id only from
-   * now on.
+   * The region is clean up to the lesser checkpoint. The change index is complete under the left
+   * region's id only from now on.
    */
   private static void gcCheckpoint(WriteBatch batch, Sides sides) {
     long upTo = Math.min(collectedUpTo(sides, sides.left()), collectedUpTo(sides, sides.right()));
@@ -86,7 +87,10 @@ final class MergedRegionRecords {
     sides.store().database().putMeta(batch, RegionMeta.LINEAGE, sides.left(), united.encode());
   }
 
-  /** Lease records and index entries are stored by key. Only the registrations of both regions are combined. */
+  /**
+   * Lease records and index entries are stored by key. Only the registrations of both regions are
+   * combined.
+   */
   private static void leases(WriteBatch batch, Sides sides) {
     try {
       LeaseColumnFamily.unite(sides.store().database(), batch, sides.left(), sides.right());

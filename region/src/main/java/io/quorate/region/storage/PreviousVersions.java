@@ -6,7 +6,8 @@ import io.quorate.region.mvcc.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that an applied write has replaced, as far as apply has them in memory. Apply thread only.
+ * The versions that an applied write has replaced, as far as apply has them in memory. Apply thread
+ * only.
  *
  * @hidden
  */
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 public interface PreviousVersions {
   PreviousVersions UNKNOWN = mutation -> null;
 
-  /** Returns the version of the mutation's key before its revision, with the value; null if that needs a read. */
+  /**
+   * Returns the version of the mutation's key before its revision, with the value; null if that
+   * needs a read.
+   */
   @Nullable
   Version before(Mutation mutation);
 }

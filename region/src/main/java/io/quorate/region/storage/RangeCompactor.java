@@ -27,10 +27,14 @@ public final class RangeCompactor {
 
   private static final String FILE_BYTES = "rocksdb.live-sst-files-size";
 
-  /** Searches in a row that may leave the files of removed replicas to RocksDB's own compactions. */
+  /**
+   * Searches in a row that may leave the files of removed replicas to RocksDB's own compactions.
+   */
   private static final int DEFERRALS_MAX = 30;
 
-  /** With more removed versions than this for each removed head, the garbage is that of overwrites. */
+  /**
+   * With more removed versions than this for each removed head, the garbage is that of overwrites.
+   */
   private static final int VERSIONS_PER_DELETED_KEY = 32;
 
   /** Size of the memtables from which a full store flushes them. */
@@ -59,7 +63,10 @@ public final class RangeCompactor {
     this.shortage = shortage;
   }
 
-  /** Returns whether a full disk lacks much of what deletions have written, so that its free space appears too large. */
+  /**
+   * Returns whether a full disk lacks much of what deletions have written, so that its free space
+   * appears too large.
+   */
   public boolean needsFlush() {
     return shortage.get().isPresent()
         && store.database().property(StoreDatabase.DATA, "rocksdb.cur-size-active-mem-table")
@@ -67,8 +74,8 @@ public final class RangeCompactor {
   }
 
   /**
-   * On a full disk, rewrites the heads of regions in which a range is being deleted. Their files still have the values that
-   * it has copied, and it waits for that space.
+   * On a full disk, rewrites the heads of regions in which a range is being deleted. Their files
+   * still have the values that it has copied, and it waits for that space.
    */
   public void compactDeletedHeads() {
     for (RegionStore region : store.allOpened()) {
@@ -81,8 +88,8 @@ public final class RangeCompactor {
   }
 
   /**
-   * Rewrites the files of the region's range and of its change index without the removed entries. Blocks on disk I/O;
-   * reads and writes of the region continue.
+   * Rewrites the files of the region's range and of its change index without the removed entries.
+   * Blocks on disk I/O; reads and writes of the region continue.
    */
   public void compact(RegionDescriptor region) {
     List<FamilySlice> optional =
@@ -95,8 +102,9 @@ public final class RangeCompactor {
   }
 
   /**
-   * Only deleted keys justify a rewrite of the heads, which hold the live data. Overwrites fill new files, so RocksDB drops the replaced
-   * heads by itself. Each of these files overlaps all regions, and a compaction of one range would rewrite a whole level.
+   * Only deleted keys justify a rewrite of the heads, which hold the live data. Overwrites fill new
+   * files, so RocksDB drops the replaced heads by itself. Each of these files overlaps all regions,
+   * and a compaction of one range would rewrite a whole level.
    */
   private boolean hasManyDeletedKeys(FamilySlice heads, KeyRange range) {
     StoreDatabase database = store.database();
@@ -105,11 +113,12 @@ public final class RangeCompactor {
   }
 
   /**
-   * Rewrites the files that still contain data of removed replicas. Needs no record of the removals, so it also continues after
-   * a restart. Blocks on disk I/O. Not thread-safe.
+   * Rewrites the files that still contain data of removed replicas. Needs no record of the
+   * removals, so it also continues after a restart. Blocks on disk I/O. Not thread-safe.
    *
-   * <p>Does nothing for some time while RocksDB is writing files. Every flushed file overlaps the range, so that the compaction would
-   * rewrite a whole level, and RocksDB's next one removes the data anyway.
+   * <p>Does nothing for some time while RocksDB is writing files. Every flushed file overlaps the
+   * range, so that the compaction would rewrite a whole level, and RocksDB's next one removes the
+   * data anyway.
    */
   public void compactUnowned() {
     boolean writing =

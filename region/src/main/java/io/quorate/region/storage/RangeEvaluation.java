@@ -30,7 +30,9 @@ public final class RangeEvaluation implements AutoCloseable {
     return new RangeEvaluation(outcome);
   }
 
-  /** Visits at most {@code keys} keys. Returns the outcome when the read is complete, null before. */
+  /**
+   * Visits at most {@code keys} keys. Returns the outcome when the read is complete, null before.
+   */
   public @Nullable Outcome advance(int keys) {
     if (outcome == null && reading != null && bounds != null && reading.advance(keys)) {
       outcome = ReadEvaluator.outcome(reading.result(), current, bounds);

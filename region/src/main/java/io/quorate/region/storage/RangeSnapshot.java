@@ -28,8 +28,8 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.SstFileWriter;
 
 /**
- * The complete state of one region at one moment. A RocksDB snapshot preserves it until it is written to files. May be
- * created on any thread; not thread-safe afterwards.
+ * The complete state of one region at one moment. A RocksDB snapshot preserves it until it is
+ * written to files. May be created on any thread; not thread-safe afterwards.
  */
 public final class RangeSnapshot implements RangeSnapshots.Pinned {
   static final int BLOOM_BITS = 10;
@@ -126,8 +126,8 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
   }
 
   /**
-   * Writes files named {@code family-number.sst}, in key order within each column family. Empty column families have no
-   * file.
+   * Writes files named {@code family-number.sst}, in key order within each column family. Empty
+   * column families have no file.
    */
   @Override
   public void write(Path directory) throws Exception {

@@ -19,14 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Evaluates reads on one state of a region. Locks are checked before the data, see {@link
- * io.quorate.region.transaction.LockTable}. Stateless.
+ * Evaluates reads on one state of a region. Locks are checked before the data, see
+ * {@link io.quorate.region.transaction.LockTable}. Stateless.
  */
 final class ReadEvaluator {
   private ReadEvaluator() {}
 
   /**
-   * Starts a range read on the applied state. The caller has made sure that this state is recent enough.
+   * Starts a range read on the applied state. The caller has made sure that this state is recent
+   * enough.
    *
    * @param current revision to read at if the query names none; everything up to it is applied
    * @param compacted reads below this revision are refused
@@ -87,7 +88,8 @@ final class ReadEvaluator {
   /**
    * Evaluates a command as a read at the view's revision, for the case that it writes nothing.
    *
-   * @param now view that refuses reads below the compacted revision, even if the GC safe point is lower
+   * @param now view that refuses reads below the compacted revision, even if the GC safe point is
+   *     lower
    * @return empty if the command would write, or must be evaluated in the log
    */
   static Optional<Outcome> tryReadOnly(RevisionView now, Command command) {

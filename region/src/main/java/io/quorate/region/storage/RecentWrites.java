@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/** Remembers which keys the last writes of a replica have changed, to find outdated hints. Apply thread only. */
+/**
+ * Remembers which keys the last writes of a replica have changed, to find outdated hints. Apply
+ * thread only.
+ */
 final class RecentWrites {
   private static final int MAX_WRITES = 4;
   private static final int MAX_KEYS = 1_024;

@@ -30,8 +30,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Applies log entries that change the region itself: its peers, its range and its GC safe point. Each entry is one
- * write. Used only on the region's apply thread.
+ * Applies log entries that change the region itself: its peers, its range and its GC safe point.
+ * Each entry is one write. Used only on the region's apply thread.
  */
 public final class RegionChanges {
   private static final Outcome OVER = new Outcome.Refused(
@@ -46,11 +46,11 @@ public final class RegionChanges {
   }
 
   /**
-   * Applies a membership entry. Writes the peers and the applied position in one write, and increases the membership
-   * epoch by one.
+   * Applies a membership entry. Writes the peers and the applied position in one write, and
+   * increases the membership epoch by one.
    *
-   * @return whether the descriptor has changed; an entry that was applied before, or that changes no peer, has no
-   *     effect
+   * @return whether the descriptor has changed; an entry that was applied before, or that changes
+   *     no peer, has no effect
    */
   public boolean follow(long index, long term, Membership members) {
     return follow(index, term, members, RaiseEpoch.NONE);
@@ -97,7 +97,10 @@ public final class RegionChanges {
    */
   public record SplitResult(Outcome outcome, List<RegionStore> born) {}
 
-  /** Evaluates a split without applying it. A region cannot be split during a merge, or while a range of it is deleted. */
+  /**
+   * Evaluates a split without applying it. A region cannot be split during a merge, or while a
+   * range of it is deleted.
+   */
   public Outcome judge(Split split) {
     RegionStore.State now = region.state();
     if (now.locks().hasRangeLocks()) {
@@ -196,7 +199,10 @@ public final class RegionChanges {
     return new SplitResult(outcome, write.children());
   }
 
-  /** Raises the GC safe point. From then on, reads below it are refused, and old versions may be removed. */
+  /**
+   * Raises the GC safe point. From then on, reads below it are refused, and old versions may be
+   * removed.
+   */
   public void advanceGcSafePoint(long index, long term, AdvanceGcSafePoint entry) {
     region.whileAlive(() -> advanceGcSafePointAlone(index, term, entry));
   }

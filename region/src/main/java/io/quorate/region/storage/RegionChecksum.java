@@ -26,8 +26,9 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
- * Computes the checksum of a region's replicated records at the moment of its creation, which must be on the apply thread. {@link
- * #run} may be called later, on any thread. Must be closed, since it keeps RocksDB from dropping old data.
+ * Computes the checksum of a region's replicated records at the moment of its creation, which must
+ * be on the apply thread. {@link #run} may be called later, on any thread. Must be closed, since it
+ * keeps RocksDB from dropping old data.
  */
 /*
  * The checksum includes the versions above the revision, and for each key the version visible at the revision, unless
@@ -75,7 +76,10 @@ public final class RegionChecksum implements AutoCloseable {
     this.snapshot = store.database().db().getSnapshot();
   }
 
-  /** Compares the replica's index of newest versions with these. Returns a key for which they differ. */
+  /**
+   * Compares the replica's index of newest versions with these. Returns a key for which they
+   * differ.
+   */
   public Optional<Bytes> checkIndex() {
     return wronglyIndexedKeys().stream().findFirst();
   }

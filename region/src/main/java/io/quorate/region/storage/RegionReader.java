@@ -63,7 +63,10 @@ public final class RegionReader {
             .orElse(0L));
   }
 
-  /** Passes the stored versions of a user key to the visitor, the newest first, until it returns false. */
+  /**
+   * Passes the stored versions of a user key to the visitor, the newest first, until it returns
+   * false.
+   */
   public void versions(Bytes key, Predicate<Version> visitor) {
     byte[] newest = VersionKey.seek(Keyspace.USER, key, Long.MAX_VALUE);
     Optional<Version> inPlace = database.hasFamily(StoreDatabase.HEADS)

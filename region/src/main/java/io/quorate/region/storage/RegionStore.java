@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** State of one region in the shared store. Reads are thread-safe; only the apply thread may use {@link #begin()}. */
+/**
+ * State of one region in the shared store. Reads are thread-safe; only the apply thread may use
+ * {@link #begin()}.
+ */
 public final class RegionStore {
   private final SharedStore store;
   private final DataGuard guard = new DataGuard();
@@ -38,7 +41,8 @@ public final class RegionStore {
    * State that apply changes. Readers always see it as a whole.
    *
    * @param grownAt epoch version since which the range has not grown, as far as known on this store
-   * @param locks locks and transaction records; written by apply, checked by readers before the data
+   * @param locks locks and transaction records; written by apply, checked by readers before the
+   *     data
    */
   record State(
       RegionDescriptor descriptor,
@@ -55,9 +59,11 @@ public final class RegionStore {
   /**
    * State that determines whether the region still contains the keys of an admitted call.
    *
-   * @param grownAt epoch version since which the range has not grown; calls for older versions must be rejected
+   * @param grownAt epoch version since which the range has not grown; calls for older versions must
+   *     be rejected
    * @param frozen whether the region is frozen for a merge and serves no requests
-   * @param locks locks at this epoch; after a split this table still contains the locks of moved keys
+   * @param locks locks at this epoch; after a split this table still contains the locks of moved
+   *     keys
    */
   public record Shape(RegionDescriptor descriptor, long grownAt, boolean frozen, LockTable locks) {}
 
@@ -101,7 +107,10 @@ public final class RegionStore {
     return state.position().index();
   }
 
-  /** Returns the index of the last entry that may have visible effects. It may not be applied completely. */
+  /**
+   * Returns the index of the last entry that may have visible effects. It may not be applied
+   * completely.
+   */
   public long startedIndex() {
     return state.position().startedIndex();
   }
@@ -144,8 +153,9 @@ public final class RegionStore {
   }
 
   /**
-   * Returns the greatest applied revision whose locks are in {@link #locks}. Apply changes the table after the data, so a read
-   * that waits for no applied index must not be at a later revision.
+   * Returns the greatest applied revision whose locks are in {@link #locks}. Apply changes the
+   * table after the data, so a read that waits for no applied index must not be at a later
+   * revision.
    */
   public long settledRevision() {
     // In this order: the limit is set before the revision rises.
@@ -163,7 +173,10 @@ public final class RegionStore {
     return begin(Long.MAX_VALUE);
   }
 
-  /** Like {@link #begin()}, with a {@link ApplySession#writeBudget}. {@link EntryApplier} keeps to it for any entries. */
+  /**
+   * Like {@link #begin()}, with a {@link ApplySession#writeBudget}. {@link EntryApplier} keeps to
+   * it for any entries.
+   */
   public ApplySession begin(long writeBytes) {
     return begin(new SessionBudget(writeBytes, Long.MAX_VALUE));
   }
@@ -183,19 +196,25 @@ public final class RegionStore {
   }
 
   /**
-   * Reads the newest applied versions of the first keys from disk: of at least one, and of all unless the values are large.
-   * They may be tombstones.
+   * Reads the newest applied versions of the first keys from disk: of at least one, and of all
+   * unless the values are large. They may be tombstones.
    */
   public List<Version> load(List<Bytes> keys) {
     return versions.load(keys);
   }
 
-  /** Returns the newest applied version of the key, which may be a tombstone; null if that needs a disk read. */
+  /**
+   * Returns the newest applied version of the key, which may be a tombstone; null if that needs a
+   * disk read.
+   */
   public @Nullable Version cached(Bytes key) {
     return store.cache().get(key);
   }
 
-  /** Returns a refusal if a lock may hide a newer version of the key: its transaction may already be committed. */
+  /**
+   * Returns a refusal if a lock may hide a newer version of the key: its transaction may already be
+   * committed.
+   */
   public Optional<Refusal> lockConflict(Bytes key, List<TxnId> past) {
     State now = state;
     return now.locks().isEmpty()
@@ -220,7 +239,10 @@ public final class RegionStore {
     return begin(query, current, compacted, bounds, List.of()).finish();
   }
 
-  /** Evaluates a command like {@link #tryReadOnly(Command, long, long)}, without a compacted revision. */
+  /**
+   * Evaluates a command like {@link #tryReadOnly(Command, long, long)}, without a compacted
+   * revision.
+   */
   public Optional<Outcome> tryReadOnly(Command command, long current) {
     return tryReadOnly(command, current, 0);
   }
@@ -235,8 +257,8 @@ public final class RegionStore {
   }
 
   /**
-   * Installs a snapshot of this region and continues with its state. Apply thread only. Concurrent reads may see a
-   * mixture of old and new data, which {@link #isWholeSince} detects.
+   * Installs a snapshot of this region and continues with its state. Apply thread only. Concurrent
+   * reads may see a mixture of old and new data, which {@link #isWholeSince} detects.
    */
   public void replace(Install install) throws IOException {
     boolean replaced = guard.replace(() -> {
@@ -255,8 +277,8 @@ public final class RegionStore {
   }
 
   /**
-   * Called before the data is destroyed, when nothing is applied any more. Later reads fail {@link #isWholeSince}, and
-   * do not fill the cache.
+   * Called before the data is destroyed, when nothing is applied any more. Later reads fail
+   * {@link #isWholeSince}, and do not fill the cache.
    */
   public void retire() {
     guard.retire();
@@ -268,9 +290,9 @@ public final class RegionStore {
   }
 
   /**
-   * Runs the write that ends the replica, through a merge or its destruction. Afterwards nothing can write the region,
-   * and later reads fail {@link #isWholeSince}. Has an effect only once, since the range may belong to another region
-   * afterwards.
+   * Runs the write that ends the replica, through a merge or its destruction. Afterwards nothing
+   * can write the region, and later reads fail {@link #isWholeSince}. Has an effect only once,
+   * since the range may belong to another region afterwards.
    *
    * @return whether the write was run
    */
@@ -287,9 +309,9 @@ public final class RegionStore {
   }
 
   /**
-   * Returns whether a read since the mark has seen all data of the region. A snapshot install, a destruction, or a
-   * split whose new region is not on this store removes data without waiting for readers. So each reader must check
-   * this after reading.
+   * Returns whether a read since the mark has seen all data of the region. A snapshot install, a
+   * destruction, or a split whose new region is not on this store removes data without waiting for
+   * readers. So each reader must check this after reading.
    */
   public boolean isWholeSince(long mark) {
     return guard.removalSequence().isUnchanged(mark);
@@ -300,7 +322,10 @@ public final class RegionStore {
     void run() throws IOException;
   }
 
-  /** Starts a garbage collection pass if there may be something to remove. Only one pass may run at a time. */
+  /**
+   * Starts a garbage collection pass if there may be something to remove. Only one pass may run at
+   * a time.
+   */
   public Optional<GcPass> clean() {
     return GcPass.of(store, this);
   }
@@ -333,8 +358,8 @@ public final class RegionStore {
   }
 
   /**
-   * Returns the key's newest version at or below the revision, which may be a tombstone; {@link Version#NONE} if there
-   * is none.
+   * Returns the key's newest version at or below the revision, which may be a tombstone;
+   * {@link Version#NONE} if there is none.
    */
   public Version at(Bytes key, long revision) {
     return versions.at(key, revision);
@@ -356,8 +381,8 @@ public final class RegionStore {
   }
 
   /**
-   * Pins the applied state for a checksum. The caller must close it. The revision is raised to the GC safe point, since
-   * older versions may be removed.
+   * Pins the applied state for a checksum. The caller must close it. The revision is raised to the
+   * GC safe point, since older versions may be removed.
    */
   public RegionChecksum sum(long index, ComputeChecksum request) {
     return new RegionChecksum(store, state, index, request, this.index.isComplete());

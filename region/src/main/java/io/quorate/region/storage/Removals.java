@@ -5,7 +5,10 @@ import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The deletions of one step of garbage collection, written in batches and in their order. Not thread-safe. */
+/**
+ * The deletions of one step of garbage collection, written in batches and in their order. Not
+ * thread-safe.
+ */
 final class Removals {
   /** Maximum number of deletions in one write. */
   static final int BATCH_REMOVALS = 1_000;
@@ -46,7 +49,10 @@ final class Removals {
     return Math.max(measuredBytes, blobBytes);
   }
 
-  /** Removes a tombstone that may be the newest version of its key. All versions under it must have been added. */
+  /**
+   * Removes a tombstone that may be the newest version of its key. All versions under it must have
+   * been added.
+   */
   void addTombstone(byte[] tombstone) {
     tombstones.add(tombstone);
     writeIfFull();

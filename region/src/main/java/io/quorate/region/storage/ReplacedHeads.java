@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies versions in place to {@code data} before a write replaces their heads. The conversion must not write from the first
- * call until that write. Not
- * thread-safe. Blocks on disk I/O.
+ * Copies versions in place to {@code data} before a write replaces their heads. The conversion must
+ * not write from the first call until that write. Not thread-safe. Blocks on disk I/O.
  */
 /*
  * A short command can replace many long values. So copies beyond a limit are written ahead, in batches of their own. That changes

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
 
 /**
- * The part of the {@link HeadIndex} that belongs to one replica: its stage, and its changes beside the apply
- * thread. Thread-safe.
+ * The part of the {@link HeadIndex} that belongs to one replica: its stage, and its changes beside
+ * the apply thread. Thread-safe.
  */
 final class ReplicaIndex {
   /** What the {@link HeadIndexer} has done for all keys of a replica. */
@@ -72,7 +72,10 @@ final class ReplicaIndex {
     return stage != Stage.PARTIAL;
   }
 
-  /** Called before the replica gains keys of a lower stage, and after a snapshot. The caller writes the record. */
+  /**
+   * Called before the replica gains keys of a lower stage, and after a snapshot. The caller writes
+   * the record.
+   */
   void setStage(Stage next) {
     stage = next;
   }
@@ -121,14 +124,17 @@ final class ReplicaIndex {
     });
   }
 
-  /** Makes one write that depends on the stored heads of the keys. Returns false if the replica has changed since the mark. */
+  /**
+   * Makes one write that depends on the stored heads of the keys. Returns false if the replica has
+   * changed since the mark.
+   */
   boolean update(
       DataMark since,
       HeadIndex index,
       List<Bytes> keys,
       BiConsumer<List<@Nullable Head>, WriteBatchEncoder> decide) {
     // Loads the blocks first, so that apply does not wait for the disk.
-    var unused = index.getAll(keys);
+    index.getAll(keys);
     return whileUnchanged(since, () -> {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * keys.size());
       decide.accept(index.getAll(keys), records);
@@ -137,7 +143,10 @@ final class ReplicaIndex {
     });
   }
 
-  /** Runs a write while apply makes none, if the replica still has the same range and data as at the mark. */
+  /**
+   * Runs a write while apply makes none, if the replica still has the same range and data as at the
+   * mark.
+   */
   boolean whileUnchanged(DataMark since, Runnable write) {
     boolean[] written = {false};
     region.whileAlive(() -> {

@@ -7,7 +7,10 @@ import io.quorate.region.storage.column.LeaseColumnFamily;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Lists and counts the stored leases of one replica. Thread-safe; only the apply thread changes the count. Lists block on disk I/O. */
+/**
+ * Lists and counts the stored leases of one replica. Thread-safe; only the apply thread changes the
+ * count. Lists block on disk I/O.
+ */
 public final class ReplicaLeases {
   private final SharedStore store;
   private final AtomicLong count = new AtomicLong();
@@ -22,7 +25,10 @@ public final class ReplicaLeases {
     return LeaseColumnFamily.ownedLeases(store.database(), range, limit);
   }
 
-  /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
+  /**
+   * Returns the first keys of the range that have a time to live, until they have about this many
+   * bytes.
+   */
   public List<KeyExpiry> expiries(KeyRange range, int maxBytes) {
     return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
   }

@@ -17,20 +17,27 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the leases and locks of all replicas on a store to its accounts, and lets the cache make room for them. Apply can refuse
- * neither, so leaders hold grants and prewrites back. The monotonic time in nanoseconds is an argument. Thread-safe.
+ * Charges the leases and locks of all replicas on a store to its accounts, and lets the cache make
+ * room for them. Apply can refuse neither, so leaders hold grants and prewrites back. The monotonic
+ * time in nanoseconds is an argument. Thread-safe.
  *
  * @hidden
  */
 @Internal
 public final class ReplicaMemory {
-  /** Heap of a lease at a leader, with its timer. Followers count it too, since any may become a leader. */
+  /**
+   * Heap of a lease at a leader, with its timer. Followers count it too, since any may become a
+   * leader.
+   */
   static final int LEASE_BYTES = 256;
 
   /** How long a sum of the leases decides about grants. */
   private static final long MAX_AGE_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** The cache changes its size in steps, since each change resets what it has learned about the load. */
+  /**
+   * The cache changes its size in steps, since each change resets what it has learned about the
+   * load.
+   */
   private static final int CACHE_STEPS = 8;
 
   private final RequestMemory accounts;

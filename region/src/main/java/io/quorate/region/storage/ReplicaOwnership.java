@@ -3,9 +3,10 @@ package io.quorate.region.storage;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Tracks whether a replica still owns its range. The ownership ends once: when the region is merged into its left
- * neighbour, when a snapshot of the merged region replaces it, or when it is destroyed. Later attempts have no effect,
- * since the range may belong to another region. Thread-safe. Its lock is held while the region is written.
+ * Tracks whether a replica still owns its range. The ownership ends once: when the region is merged
+ * into its left neighbour, when a snapshot of the merged region replaces it, or when it is
+ * destroyed. Later attempts have no effect, since the range may belong to another region.
+ * Thread-safe. Its lock is held while the region is written.
  */
 final class ReplicaOwnership {
   private final ReentrantLock lock = new ReentrantLock();

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Special state of a replica. A region without this record was created on this store and is complete.
+ * Special state of a replica. A region without this record was created on this store and is
+ * complete.
  *
  * @param replica replica id
  * @param state state of the replica
@@ -24,7 +25,10 @@ public record ReplicaRecord(long replica, State state, List<KeyRange> ranges) {
 
   /** State of a replica. */
   public enum State {
-    /** Created because its leader sent a message. Waits for a snapshot, holds no data and does not vote. */
+    /**
+     * Created because its leader sent a message. Waits for a snapshot, holds no data and does not
+     * vote.
+     */
     EMPTY,
     /** A snapshot is being installed. The ranges contain a mixture of old and new data. */
     INSTALLING,

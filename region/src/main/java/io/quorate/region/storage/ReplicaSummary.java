@@ -4,7 +4,8 @@ import io.quorate.region.storage.cache.KeyCounts;
 import io.quorate.region.storage.dedupe.DedupeCache;
 
 /**
- * Holds what a replica derives from its stored data, and resets it when apply could not follow a change. The apply thread changes the parts.
+ * Holds what a replica derives from its stored data, and resets it when apply could not follow a
+ * change. The apply thread changes the parts.
  *
  * @param counts numbers of live keys
  * @param dedupeCache idempotency keys of the newest writes; apply thread only

@@ -24,7 +24,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The stored versions of a region. Reads the newest ones through the cache. Thread-safe; the returned scans are not.
+ * The stored versions of a region. Reads the newest ones through the cache. Thread-safe; the
+ * returned scans are not.
  */
 final class RocksView implements VersionSource {
   private final SharedStore store;
@@ -35,7 +36,8 @@ final class RocksView implements VersionSource {
   private final NewestReader disk;
 
   /**
-   * @param owned returns whether the region contains the key now; the sequence covers only writes of such keys
+   * @param owned returns whether the region contains the key now; the sequence covers only writes
+   *     of such keys
    * @param gcSafePoint returns the region's GC safe point
    */
   RocksView(
@@ -62,7 +64,10 @@ final class RocksView implements VersionSource {
     return load(List.of(key)).get(0);
   }
 
-  /** Reads the newest versions of the first keys from disk, see {@link NewestReader#versions}, and caches them. */
+  /**
+   * Reads the newest versions of the first keys from disk, see {@link NewestReader#versions}, and
+   * caches them.
+   */
   List<Version> load(List<Bytes> keys) {
     long mark = sequence.mark();
     List<Version> versions = new ArrayList<>(keys.size());
@@ -94,7 +99,9 @@ final class RocksView implements VersionSource {
     return RocksWalk.first(VersionCursor.ofData(store.database(), KeyRange.single(key)), revision);
   }
 
-  /** Returns the version of an entry in the change index; {@link Version#NONE} if it was collected. */
+  /**
+   * Returns the version of an entry in the change index; {@link Version#NONE} if it was collected.
+   */
   Version indexedVersion(NotedChange change) {
     Version cached = store.cache().get(change.key());
     if (cached != null && isVersionOf(change, cached)) {

@@ -9,18 +9,25 @@ import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.WriteLock;
 
 /**
- * Counts the heap that an {@link ApplySession} holds, and decides when it must write. A command may list as much as the
- * whole budget, so a session holds at most twice as much, beside what its commands carry themselves. Not thread-safe.
+ * Counts the heap that an {@link ApplySession} holds, and decides when it must write. A command may
+ * list as much as the whole budget, so a session holds at most twice as much, beside what its
+ * commands carry themselves. Not thread-safe.
  */
 final class SessionBudget {
-  /** Estimated size of a decoded command with its outcome, or of a change of a lease or lock, without keys and values. */
+  /**
+   * Estimated size of a decoded command with its outcome, or of a change of a lease or lock,
+   * without keys and values.
+   */
   private static final int OBJECT_BYTES = 150;
 
   private final long writeBytes;
   private long resultBytes;
   private long listed;
 
-  /** The part of {@link #listed} that the commands carry. It is on the heap as long as their entry is. */
+  /**
+   * The part of {@link #listed} that the commands carry. It is on the heap as long as their entry
+   * is.
+   */
   private long logged;
 
   private long retained;
@@ -88,12 +95,18 @@ final class SessionBudget {
     return overflowed || listed >= writeBytes;
   }
 
-  /** Returns whether the session must write before the next command. Commands that touch little stored data never cause this. */
+  /**
+   * Returns whether the session must write before the next command. Commands that touch little
+   * stored data never cause this.
+   */
   boolean isSpentInsideEntry() {
     return overflowed || listed - logged >= writeBytes;
   }
 
-  /** Returns the size from which records are staged. Commands that touch little stored data stay below it. */
+  /**
+   * Returns the size from which records are staged. Commands that touch little stored data stay
+   * below it.
+   */
   long partBytes() {
     return isLimited() ? writeBytes + logged : Long.MAX_VALUE;
   }

@@ -12,14 +12,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The changes of keys that an {@link ApplySession} lists: for the change index, and for watchers. Not thread-safe. */
+/**
+ * The changes of keys that an {@link ApplySession} lists: for the change index, and for watchers.
+ * Not thread-safe.
+ */
 final class SessionChanges {
   private final StoreDatabase database;
   private final boolean recordsReplaced;
   private final List<Mutation> mutations = new ArrayList<>();
   private final List<Mutation> events = new ArrayList<>();
 
-  /** For each mutation that is a put, the version that it replaces, if the change index records them. */
+  /**
+   * For each mutation that is a put, the version that it replaces, if the change index records
+   * them.
+   */
   private final List<Version> replaced = new ArrayList<>();
 
   private final List<KeyRange> omitted = new ArrayList<>(0);

@@ -9,7 +9,10 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
 import org.jspecify.annotations.Nullable;
 
-/** How far an {@link ApplySession} has come in the log, and the records that say so. Not thread-safe. */
+/**
+ * How far an {@link ApplySession} has come in the log, and the records that say so. Not
+ * thread-safe.
+ */
 final class SessionPosition {
   private final RegionId region;
   private long index;
@@ -47,7 +50,10 @@ final class SessionPosition {
     begun = null;
   }
 
-  /** Called if the session ends inside an entry, of which it has applied the commands from {@code from} to {@code until}. */
+  /**
+   * Called if the session ends inside an entry, of which it has applied the commands from
+   * {@code from} to {@code until}.
+   */
   void pause(LogEntry entry, int from, int until) {
     index = entry.index() - 1;
     commands = until;
@@ -75,7 +81,10 @@ final class SessionPosition {
     return new RegionMeta.Position(index, term, lastRevision, commands);
   }
 
-  /** Adds the position. Inside an entry it needs the entry too, which the log might not deliver again. */
+  /**
+   * Adds the position. Inside an entry it needs the entry too, which the log might not deliver
+   * again.
+   */
   void write(StoreDatabase database, WriteBatchEncoder batch) {
     if (begun != null) {
       batch.put(

@@ -13,7 +13,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The versions that one {@link ApplySession} lists, on their way to the database and to the cache. Not thread-safe. */
+/**
+ * The versions that one {@link ApplySession} lists, on their way to the database and to the cache.
+ * Not thread-safe.
+ */
 final class SessionVersions {
   /** Size by which the replaced versions in a batch may exceed the new ones. */
   private static final int EXTRA_COPY_BYTES = 1 << 20;
@@ -42,13 +45,19 @@ final class SessionVersions {
     this.indexUpdates = region.index().updates();
   }
 
-  /** Adds the versions and those that they replace to a write that is made later. Blocks on disk I/O. */
+  /**
+   * Adds the versions and those that they replace to a write that is made later. Blocks on disk
+   * I/O.
+   */
   void addTo(WriteBatchEncoder batch) {
     mutations.forEach(mutation -> add(batch, mutation));
     replace(batch.length(), copies -> incomplete = true).finishIn(batch);
   }
 
-  /** Like {@link #addTo(WriteBatchEncoder)}, for a caller that holds the replica's ownership. Copies may be written ahead. */
+  /**
+   * Like {@link #addTo(WriteBatchEncoder)}, for a caller that holds the replica's ownership. Copies
+   * may be written ahead.
+   */
   void addTo(StagedWrite write) {
     mutations.forEach(mutation -> add(write.next(), mutation));
     ReplacedHeads replaced = replace(write.current().length(), store.database()::writeReplayable);
@@ -82,7 +91,10 @@ final class SessionVersions {
     return replaced;
   }
 
-  /** Returns whether the records that {@link #addTo} has added without the ownership are complete and still right. */
+  /**
+   * Returns whether the records that {@link #addTo} has added without the ownership are complete
+   * and still right.
+   */
   boolean isValid() {
     return !incomplete && layout.isCurrent() && indexUpdates == region.index().updates();
   }
@@ -101,7 +113,10 @@ final class SessionVersions {
     return distinct && Ingestion.isEmpty(stored, Ingestion.span(sorted)) ? sorted : List.of();
   }
 
-  /** Ingests the versions, and adds to the batch what completes that. The caller holds the replica's ownership. */
+  /**
+   * Ingests the versions, and adds to the batch what completes that. The caller holds the replica's
+   * ownership.
+   */
   void ingest(Ingestion ingestion, List<Mutation> sorted, WriteBatchEncoder batch) {
     RegionId id = region.descriptor().id();
     ingestion.ingest(id, sorted, layout);

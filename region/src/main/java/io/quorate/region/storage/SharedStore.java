@@ -32,8 +32,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBatch;
 
 /**
- * The replicas in a store's RocksDB: their creation, records and removal, and the caches that they share. Owned by the
- * store's engine, which closes it after all regions and before the database. Thread-safe.
+ * The replicas in a store's RocksDB: their creation, records and removal, and the caches that they
+ * share. Owned by the store's engine, which closes it after all regions and before the database.
+ * Thread-safe.
  */
 public final class SharedStore implements AutoCloseable {
   /** Heap of the remembered key count of one block. */
@@ -111,14 +112,20 @@ public final class SharedStore implements AutoCloseable {
     return store;
   }
 
-  /** Keeps the {@code HeadIndex} from now on, also after a restart. Older builds then refuse the database. */
+  /**
+   * Keeps the {@code HeadIndex} from now on, also after a restart. Older builds then refuse the
+   * database.
+   */
   public synchronized void useHeadIndex(RaftDatabase raft) {
     if (database.heads() == null) {
       database.useHeads(raft.createFamily(StoreDatabase.HEADS));
     }
   }
 
-  /** Keeps short newest versions in their heads and long values in blob files from now on. Older builds then refuse the database. */
+  /**
+   * Keeps short newest versions in their heads and long values in blob files from now on. Older
+   * builds then refuse the database.
+   */
   public synchronized void useVersionsInPlace(RaftDatabase raft) {
     useHeadIndex(raft);
     if (!database.hasVersionsInPlace()) {
@@ -130,7 +137,10 @@ public final class SharedStore implements AutoCloseable {
     return layout;
   }
 
-  /** Lets garbage collection remove what was replaced at the GC safe point. Replicas of older builds still read it. */
+  /**
+   * Lets garbage collection remove what was replaced at the GC safe point. Replicas of older builds
+   * still read it.
+   */
   public void collectAtSafePoint() {
     collectsAtSafePoint = true;
   }
@@ -155,7 +165,10 @@ public final class SharedStore implements AutoCloseable {
     return database;
   }
 
-  /** Returns the way to ingest files; null if the store has no head index, since older builds would not undo an ingestion. */
+  /**
+   * Returns the way to ingest files; null if the store has no head index, since older builds would
+   * not undo an ingestion.
+   */
   @Nullable
   Ingestion ingestion() {
     return database.heads() == null ? null : ingestion;
@@ -214,8 +227,8 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Returns the lock for the creation of replicas. It is held from the check whether a region exists until its creation
-   * is recorded.
+   * Returns the lock for the creation of replicas. It is held from the check whether a region
+   * exists until its creation is recorded.
    */
   public Object arrivals() {
     return creationLock;
@@ -235,8 +248,8 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Adds the destruction of a replica to the caller's batch. Its data must be deleted in the same write as its
-   * descriptor: a later deletion would hit the next owner of the range.
+   * Adds the destruction of a replica to the caller's batch. Its data must be deleted in the same
+   * write as its descriptor: a later deletion would hit the next owner of the range.
    *
    * @param range range of the replica; empty if it holds no data
    */
@@ -249,8 +262,8 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Called after the destruction was written. Removes the cached versions of the range, which are invalid for its next
-   * owner.
+   * Called after the destruction was written. Removes the cached versions of the range, which are
+   * invalid for its next owner.
    */
   public void forget(KeyRange range) {
     cache.forget(range);
@@ -259,7 +272,8 @@ public final class SharedStore implements AutoCloseable {
   /**
    * Adds the initial state of a new region to the caller's batch.
    *
-   * @param appliedIndex index before the first entry of its log, see {@link io.quorate.raft.GroupSeed}
+   * @param appliedIndex index before the first entry of its log, see
+   *     {@link io.quorate.raft.GroupSeed}
    */
   public void create(
       WriteBatch batch, RegionDescriptor descriptor, long appliedIndex, long appliedTerm) {
@@ -275,8 +289,9 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Returns the revision above which this store's change index is complete under the region's id; empty if this is
-   * unknown. Entries at or below it may have been removed, or never existed on this store.
+   * Returns the revision above which this store's change index is complete under the region's id;
+   * empty if this is unknown. Entries at or below it may have been removed, or never existed on
+   * this store.
    */
   public OptionalLong changesWholeAbove(RegionId region) {
     Optional<GcCheckpoint> gcCheckpoint = gcCheckpoint(region);
@@ -290,7 +305,9 @@ public final class SharedStore implements AutoCloseable {
         .map(GcCheckpoint::decode);
   }
 
-  /** Opens a region that exists on this store. A region must not be opened twice at the same time. */
+  /**
+   * Opens a region that exists on this store. A region must not be opened twice at the same time.
+   */
   public RegionStore open(RegionId region) {
     RegionStore loaded = new RegionStore(this, load(region), ReplicaIndex.recorded(this, region));
     EntryApplier.recover(this, loaded);
@@ -312,8 +329,8 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Adds the end of a merged region to the batch that gives its range to another region. Deletes everything except its
-   * data.
+   * Adds the end of a merged region to the batch that gives its range to another region. Deletes
+   * everything except its data.
    */
   void end(WriteBatch batch, RegionDescriptor region) {
     database.deleteMeta(batch, region.id());
@@ -370,8 +387,9 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Returns whether the change index contains all entries of the region after the revision. This holds if a replica of
-   * it is on this store: even a replica from a snapshot has all entries from its GC safe point on.
+   * Returns whether the change index contains all entries of the region after the revision. This
+   * holds if a replica of it is on this store: even a replica from a snapshot has all entries from
+   * its GC safe point on.
    */
   boolean hasChangesSince(RegionId region, long revision) {
     byte[] gcSafePoint = database.readMeta(RegionMeta.GC_SAFE_POINT, region);

@@ -7,12 +7,16 @@ import java.util.function.Consumer;
 /**
  * Limits for the resources that all regions of a store share.
  *
- * @param cacheBytes size of the cache for newest versions, keys and values together; 0 disables it; 64 MiB by default
+ * @param cacheBytes size of the cache for newest versions, keys and values together; 0 disables it;
+ *     64 MiB by default
  * @param database sizes of the database
- * @param countedBlockKeys keys in a block whose number of live keys is kept in memory, so that a count need not read them; 256 by default
- * @param ingestBytes size from which the versions of a bulk load are ingested as a file; 512 KiB by default
+ * @param countedBlockKeys keys in a block whose number of live keys is kept in memory, so that a
+ *     count need not read them; 256 by default
+ * @param ingestBytes size from which the versions of a bulk load are ingested as a file; 512 KiB by
+ *     default
  * @param layout where values are kept
- * @param applyBytes heap at which apply writes what it has evaluated; a share of the heap by default
+ * @param applyBytes heap at which apply writes what it has evaluated; a share of the heap by
+ *     default
  */
 public record SharedStoreConfig(
     long cacheBytes,

@@ -6,7 +6,9 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
 import org.jspecify.annotations.Nullable;
 
-/** Measures a range by a scan of its versions without their values. Stateless. Blocks on disk I/O. */
+/**
+ * Measures a range by a scan of its versions without their values. Stateless. Blocks on disk I/O.
+ */
 final class SizeWalk {
 
   private SizeWalk() {}
@@ -14,7 +16,8 @@ final class SizeWalk {
   /**
    * Scans the range.
    *
-   * @param maxVersions number of versions after which the scan stops; the result then covers only these
+   * @param maxVersions number of versions after which the scan stops; the result then covers only
+   *     these
    */
   static KeySizeHistogram measure(
       StoreDatabase database, KeyRange range, long maxVersions, Runnable afterVersion) {

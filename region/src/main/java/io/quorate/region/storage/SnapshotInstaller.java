@@ -25,9 +25,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Replaces the whole state of one replica with the files of a snapshot. This needs several writes. So a synced marker
- * is written first, and removed by the last write. If the store finds the marker at its start, {@link #wipe} turns the
- * remains into an empty replica. Owned by the store's engine. Calls for one region must not overlap.
+ * Replaces the whole state of one replica with the files of a snapshot. This needs several writes.
+ * So a synced marker is written first, and removed by the last write. If the store finds the marker
+ * at its start, {@link #wipe} turns the remains into an empty replica. Owned by the store's engine.
+ * Calls for one region must not overlap.
  */
 public final class SnapshotInstaller {
   /** Steps of an installation, reported after each one. */
@@ -47,9 +48,7 @@ public final class SnapshotInstaller {
     this(store, database, step -> {});
   }
 
-  /**
-   * @param after called after each step, so that a test can interrupt the installation
-   */
+  /** @param after called after each step, so that a test can interrupt the installation */
   SnapshotInstaller(SharedStore store, RaftDatabase database, Consumer<Step> after) {
     this.store = store;
     this.database = database;
@@ -57,7 +56,8 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Returns the merge state in a snapshot's header. It lists the regions that were merged into the snapshot's region.
+   * Returns the merge state in a snapshot's header. It lists the regions that were merged into the
+   * snapshot's region.
    */
   public static MergeState merges(byte[] description) {
     return SnapshotDescription.decode(description).merges();
@@ -88,11 +88,11 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Installs a snapshot that also replaces regions which were merged into its region. The result is durable when the
-   * method returns.
+   * Installs a snapshot that also replaces regions which were merged into its region. The result is
+   * durable when the method returns.
    *
-   * @param ended those regions that have a replica on this store, in key order; only their logs are left when the
-   *     method returns
+   * @param ended those regions that have a replica on this store, in key order; only their logs are
+   *     left when the method returns
    * @throws IllegalStateException if the range overlaps another region; nothing is changed then
    */
   public void run(
@@ -141,15 +141,17 @@ public final class SnapshotInstaller {
     }
 
     /**
-     * Adds a merged region. Its range may exceed the snapshot's, if a later split has moved a part away. That part is
-     * deleted too, and its new region receives it by a snapshot of its own.
+     * Adds a merged region. Its range may exceed the snapshot's, if a later split has moved a part
+     * away. That part is deleted too, and its new region receives it by a snapshot of its own.
      */
     void add(RegionStore over) {
       ended.add(over);
       ranges.add(over.descriptor().range());
     }
 
-    /** Returns the region or pending installation that overlaps the ranges; empty if there is none. */
+    /**
+     * Returns the region or pending installation that overlaps the ranges; empty if there is none.
+     */
     Optional<String> taken(SharedStore store) {
       for (RegionDescriptor other : store.regions()) {
         boolean ends = ended.stream().anyMatch(one -> one.descriptor().id().equals(other.id()));
@@ -169,7 +171,10 @@ public final class SnapshotInstaller {
     }
   }
 
-  /** Ends all merged regions, each inside the write lock of the previous one. Skips those that have already ended. */
+  /**
+   * Ends all merged regions, each inside the write lock of the previous one. Skips those that have
+   * already ended.
+   */
   private void take(Place place, List<RegionStore> ended) {
     if (ended.isEmpty()) {
       mark(place);
@@ -274,8 +279,8 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Adds to the batch what turns an interrupted installation into an empty replica. The caller must reset the group's
-   * Raft state in the same batch.
+   * Adds to the batch what turns an interrupted installation into an empty replica. The caller must
+   * reset the group's Raft state in the same batch.
    */
   public void wipe(WriteBatch batch, RegionId region, ReplicaRecord marker) {
     marker

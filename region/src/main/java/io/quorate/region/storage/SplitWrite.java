@@ -31,8 +31,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Applies a split on one replica in one write, so that a crash leaves all of it or nothing. Created for one split, on
- * the apply thread of the parent region.
+ * Applies a split on one replica in one write, so that a crash leaves all of it or nothing. Created
+ * for one split, on the apply thread of the parent region.
  */
 /*
  * A new region gets its descriptor, its applied position, GC safe point, lineage and initial Raft state. Its position
@@ -151,7 +151,10 @@ final class SplitWrite {
         && !seeds.isHere(new GroupId(child.id().value()));
   }
 
-  /** The first region of a namespace inherits neither leases nor history, so that it accepts restored versions of any age. */
+  /**
+   * The first region of a namespace inherits neither leases nor history, so that it accepts
+   * restored versions of any age.
+   */
   private boolean startsNamespace(RegionDescriptor child) {
     return !NamespaceKeys.serves(before.descriptor().range(), NamespaceKeys.of(child.range()));
   }

@@ -11,8 +11,9 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * An apply write of any size that needs only the memory of one part. After a crash the replica has all of it or nothing.
- * The caller holds the replica's ownership. Not thread-safe. Blocks on disk I/O.
+ * An apply write of any size that needs only the memory of one part. After a crash the replica has
+ * all of it or nothing. The caller holds the replica's ownership. Not thread-safe. Blocks on disk
+ * I/O.
  */
 /*
  * The parts are first stored as values in the family meta, where no read sees them. Then each is written in exchange for its

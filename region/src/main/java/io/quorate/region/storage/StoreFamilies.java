@@ -27,7 +27,7 @@ public final class StoreFamilies {
 
   private StoreFamilies() {}
 
-  /** Returns all column families of a store's regions.  */
+  /** Returns all column families of a store's regions. */
   public static List<FamilySpec> all() {
     return List.of(
         new FamilySpec(StoreDatabase.DATA, StoreFamilies::tuneData),
@@ -44,9 +44,9 @@ public final class StoreFamilies {
   }
 
   /**
-   * Tunes a family for writes all over its range. Each compaction of flushed files rewrites the complete next level.
-   * Therefore many files are collected first, that level is no larger than they are, and only the last one is compressed
-   * (decision 29).
+   * Tunes a family for writes all over its range. Each compaction of flushed files rewrites the
+   * complete next level. Therefore many files are collected first, that level is no larger than
+   * they are, and only the last one is compressed (decision 29).
    *
    * @param flushedBytes expected size of a flushed file
    */
@@ -67,7 +67,7 @@ public final class StoreFamilies {
     options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
   }
 
-  /** Versions are read by their whole key, or searched by a prefix of it.  */
+  /** Versions are read by their whole key, or searched by a prefix of it. */
   private static void tuneData(ColumnFamilyOptions options) {
     tuneVersions(options);
     options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
@@ -81,7 +81,10 @@ public final class StoreFamilies {
     }
   }
 
-  /** Returns the options of files that a family ingests, with its filters and blocks. The caller must close them. */
+  /**
+   * Returns the options of files that a family ingests, with its filters and blocks. The caller
+   * must close them.
+   */
   static Options fileOptions(String family, BloomFilter bloom) {
     int blockBytes = switch (family) {
       case StoreDatabase.HEADS -> HEAD_BLOCK_BYTES;
@@ -97,7 +100,9 @@ public final class StoreFamilies {
         : options;
   }
 
-  /** RocksDB estimates ranges in whole blocks, and each of these records stands for a long value. */
+  /**
+   * RocksDB estimates ranges in whole blocks, and each of these records stands for a long value.
+   */
   private static void tuneSizes(ColumnFamilyOptions options) {
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
       options.setTableFormatConfig(table.setBlockSize(SIZE_BLOCK_BYTES));
@@ -114,7 +119,10 @@ public final class StoreFamilies {
     }
   }
 
-  /** The change index is only scanned. Each region appends to it, so files below the first level rarely overlap new ones. */
+  /**
+   * The change index is only scanned. Each region appends to it, so files below the first level
+   * rarely overlap new ones.
+   */
   private static void tuneChanges(ColumnFamilyOptions options) {
     tuneLevels(options, options.writeBufferSize() / 16);
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {

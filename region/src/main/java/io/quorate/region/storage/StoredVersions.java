@@ -24,8 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored versions as one {@link ApplySession} sees them. It remembers the heads that it has read, since no other thread
- * writes the region. Not thread-safe.
+ * The stored versions as one {@link ApplySession} sees them. It remembers the heads that it has
+ * read, since no other thread writes the region. Not thread-safe.
  */
 final class StoredVersions implements VersionSource {
   /** Number of heads that are read together. */
@@ -34,7 +34,10 @@ final class StoredVersions implements VersionSource {
   /** Size of the remembered values from which further heads are remembered without theirs. */
   private static final int MAX_VALUE_BYTES = 1 << 20;
 
-  /** Size of the remembered keys, by {@link Mutation#weight}, from which no further heads are remembered. */
+  /**
+   * Size of the remembered keys, by {@link Mutation#weight}, from which no further heads are
+   * remembered.
+   */
   private static final int MAX_KEY_BYTES = 2 << 20;
 
   private final NewestCache cache;
@@ -106,7 +109,9 @@ final class StoredVersions implements VersionSource {
     return kept;
   }
 
-  /** Returns the size of the values that a write of all remembered keys would move to {@code data}. */
+  /**
+   * Returns the size of the values that a write of all remembered keys would move to {@code data}.
+   */
   int valueBytes() {
     return valueBytes;
   }
@@ -127,7 +132,10 @@ final class StoredVersions implements VersionSource {
     return cached == null ? null : remember(key, cached);
   }
 
-  /** Returns the version that the key had when the session read it, if it is remembered with its value; otherwise null. */
+  /**
+   * Returns the version that the key had when the session read it, if it is remembered with its
+   * value; otherwise null.
+   */
   @Nullable
   Version remembered(Bytes key) {
     Head head = heads.get(key);

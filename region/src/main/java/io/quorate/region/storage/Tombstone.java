@@ -5,7 +5,8 @@ import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.storage.format.RegionMeta;
 
 /**
- * Record of a replica that was permanently removed from this store. There is at most one per region.
+ * Record of a replica that was permanently removed from this store. There is at most one per
+ * region.
  *
  * @param replica replica id; this replica and those with smaller ids are never recreated
  * @param membership a membership epoch without the replica, as far as known

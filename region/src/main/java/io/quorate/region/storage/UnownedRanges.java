@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Lists the parts of the shared column families that belong to no replica of the store. Stateless. */
+/**
+ * Lists the parts of the shared column families that belong to no replica of the store. Stateless.
+ */
 final class UnownedRanges {
   private UnownedRanges() {}
 

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the changes of a range in its versions, for readers that cannot rely on the change index (decision 9). Reads
- * all keys of the range without values, in steps of limited size. Holds no resources between two steps. Internal. Not
- * thread-safe.
+ * Finds the changes of a range in its versions, for readers that cannot rely on the change index
+ * (decision 9). Reads all keys of the range without values, in steps of limited size. Holds no
+ * resources between two steps. Internal. Not thread-safe.
  */
 public final class VersionScan {
   /** A step reads at most this many versions for each change that it may return. */

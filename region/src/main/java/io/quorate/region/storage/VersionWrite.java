@@ -10,8 +10,8 @@ import io.quorate.region.storage.format.Head;
 import java.util.Objects;
 
 /**
- * Stores the versions of one apply write in {@code data} and {@code heads}. Keeps the layout that the store had at its
- * creation. Not thread-safe.
+ * Stores the versions of one apply write in {@code data} and {@code heads}. Keeps the layout that
+ * the store had at its creation. Not thread-safe.
  */
 final class VersionWrite {
   private final SharedStore store;
@@ -23,7 +23,10 @@ final class VersionWrite {
     this.layout = store.database().layout();
   }
 
-  /** Returns whether the store still has this layout. The {@link HeadIndexer} relies on it for every later write. */
+  /**
+   * Returns whether the store still has this layout. The {@link HeadIndexer} relies on it for every
+   * later write.
+   */
   boolean isCurrent() {
     return layout == store.database().layout();
   }

@@ -1,6 +1,6 @@
 /**
- * The shared RocksDB as the regions of one store use it: column families, one atomic write per applied batch, reads,
- * and the cache of newest versions.
+ * The shared RocksDB as the regions of one store use it: column families, one atomic write per
+ * applied batch, reads, and the cache of newest versions.
  */
 @Internal
 @NullMarked

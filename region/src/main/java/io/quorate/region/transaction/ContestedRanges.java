@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The ranges of a region in which writers wait for yielding read locks. No further such locks are taken there, since a reader could
- * otherwise always hold one. Callers pass the time. Thread-safe.
+ * The ranges of a region in which writers wait for yielding read locks. No further such locks are
+ * taken there, since a reader could otherwise always hold one. Callers pass the time. Thread-safe.
  */
 public final class ContestedRanges {
   /** Further writers wait as for other locks, until these are served. */

@@ -3,7 +3,10 @@ package io.quorate.region.transaction;
 import io.quorate.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** One change of a region's locks and transaction records. Written together with the mutations of the same command. */
+/**
+ * One change of a region's locks and transaction records. Written together with the mutations of
+ * the same command.
+ */
 public sealed interface LockChange {
   /** Change of the write lock on a key; null if it was released. */
   record Write(Bytes key, @Nullable WriteLock now) implements LockChange {}

@@ -15,7 +15,9 @@ public final class LockCodec {
   private static final int READ = 2;
   private static final int RECORD = 3;
 
-  /** Same fields as {@link #WRITE}. Older builds would take the flags of its intent for a deletion. */
+  /**
+   * Same fields as {@link #WRITE}. Older builds would take the flags of its intent for a deletion.
+   */
   private static final int FLAGGED_WRITE = 4;
 
   private static final int DELETE_FLAG = 1;
@@ -53,7 +55,8 @@ public final class LockCodec {
   /**
    * Decodes a lock.
    *
-   * @throws IllegalStateException if it is corrupt, or has a format or kind that this build does not support
+   * @throws IllegalStateException if it is corrupt, or has a format or kind that this build does
+   *     not support
    */
   public static Lock decode(byte[] record) {
     ByteReader in = open(record, "lock");

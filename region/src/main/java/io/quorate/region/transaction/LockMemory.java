@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the heap of the locks of all replicas on a store. Apply cannot refuse a lock, so leaders hold prewrites back. Those
- * that are on their way to the log count as requests. The monotonic time in nanoseconds is an argument. Thread-safe.
+ * Limits the heap of the locks of all replicas on a store. Apply cannot refuse a lock, so leaders
+ * hold prewrites back. Those that are on their way to the log count as requests. The monotonic time
+ * in nanoseconds is an argument. Thread-safe.
  *
  * @hidden
  */
@@ -32,7 +33,8 @@ public final class LockMemory {
   private volatile @Nullable Usage usage;
 
   /**
-   * @param limit of large prewrites. They also leave a part of the room to the oldest transaction and to small ones
+   * @param limit of large prewrites. They also leave a part of the room to the oldest transaction
+   *     and to small ones
    * @param room returns what all locks together may use now
    */
   public LockMemory(long limit, LongSupplier room, Supplier<Stream<LockTable>> tables) {
@@ -46,8 +48,8 @@ public final class LockMemory {
   }
 
   /**
-   * Returns whether a prewrite may be proposed. The oldest transaction has precedence on all stores, so that transactions which
-   * each have a part of their locks do not wait for each other.
+   * Returns whether a prewrite may be proposed. The oldest transaction has precedence on all
+   * stores, so that transactions which each have a part of their locks do not wait for each other.
    */
   public boolean admits(LockHolder holder, int bytes, long now) {
     Usage known = usage;

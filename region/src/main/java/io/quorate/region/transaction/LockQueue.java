@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues requests that wait for locks of a region, and grants turns at single keys. The oldest transaction gets its
- * turn first. Meanwhile the region's leader rejects prewrites of other transactions for this key. The queue exists only
- * in the leader's memory, so correctness must not depend on a turn. Not thread-safe. Pure: the time is an argument.
+ * Queues requests that wait for locks of a region, and grants turns at single keys. The oldest
+ * transaction gets its turn first. Meanwhile the region's leader rejects prewrites of other
+ * transactions for this key. The queue exists only in the leader's memory, so correctness must not
+ * depend on a turn. Not thread-safe. Pure: the time is an argument.
  *
  * @param <W> data of a waiting request
  */
@@ -34,7 +35,8 @@ public final class LockQueue<W> {
    * @param self transaction whose own locks and turns do not block it
    * @param writes whether read locks block the request, too
    * @param since start revision of the transaction's first attempt; the lowest one is served first
-   * @param turn whether a turn is requested; otherwise the request is served as soon as no lock blocks it
+   * @param turn whether a turn is requested; otherwise the request is served as soon as no lock
+   *     blocks it
    * @param until end of the waiting time in nanoseconds
    * @param what data of the request
    */
@@ -51,8 +53,8 @@ public final class LockQueue<W> {
   /**
    * A request that has stopped waiting.
    *
-   * @param free whether nothing blocks the request, and a requested turn was granted; false if the waiting time has
-   *     ended
+   * @param free whether nothing blocks the request, and a requested turn was granted; false if the
+   *     waiting time has ended
    */
   public record Served<W>(W what, boolean free) {}
 
@@ -129,7 +131,10 @@ public final class LockQueue<W> {
     return line != null && line.isTaken(by, writes);
   }
 
-  /** Removes the turns and waiting requests of a transaction at the key. Returns the removed requests. */
+  /**
+   * Removes the turns and waiting requests of a transaction at the key. Returns the removed
+   * requests.
+   */
   public List<W> leave(Bytes key, TxnId by) {
     Line<W> line = lines.get(key);
     if (line == null) {

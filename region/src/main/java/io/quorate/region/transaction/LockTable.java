@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All locks and transaction records of one region, as a copy in memory of those on disk. Owned by the region's state.
- * Written by its apply thread only; reads are thread-safe.
+ * All locks and transaction records of one region, as a copy in memory of those on disk. Owned by
+ * the region's state. Written by its apply thread only; reads are thread-safe.
  */
 /*
  * A reader must check this table before it reads the data. A lock is removed only after the writes of its transaction
@@ -172,13 +172,17 @@ public final class LockTable implements LockView {
     return records.size();
   }
 
-  /** Returns the lowest least commit revision of all write locks; {@code Long.MAX_VALUE} if there are none. */
+  /**
+   * Returns the lowest least commit revision of all write locks; {@code Long.MAX_VALUE} if there
+   * are none.
+   */
   public long lowestCommit() {
     return lowest;
   }
 
   /**
-   * Returns the lowest least commit revision of the write locks in the range; {@code Long.MAX_VALUE} if there are none.
+   * Returns the lowest least commit revision of the write locks in the range;
+   * {@code Long.MAX_VALUE} if there are none.
    */
   public synchronized long lowestCommit(KeyRange range) {
     long least = Long.MAX_VALUE;
@@ -274,7 +278,8 @@ public final class LockTable implements LockView {
   }
 
   /**
-   * Returns whether there are records of committed transactions. Does not block; the result may be slightly outdated.
+   * Returns whether there are records of committed transactions. Does not block; the result may be
+   * slightly outdated.
    */
   public boolean hasCommitted() {
     return committed > 0;

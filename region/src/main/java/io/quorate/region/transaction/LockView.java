@@ -50,8 +50,8 @@ public interface LockView {
   TxnRecord oldestMark();
 
   /**
-   * Returns write locks in the range whose transaction may still commit at or below the revision, at most {@code
-   * limit}.
+   * Returns write locks in the range whose transaction may still commit at or below the revision,
+   * at most {@code limit}.
    */
   default List<WriteLock> holdingBack(KeyRange range, long revision, int limit) {
     return writes(range, limit, lock -> lock.minCommit() <= revision);

@@ -14,7 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Shows changes that are not written yet on top of the stored locks and records. Not thread-safe. */
+/**
+ * Shows changes that are not written yet on top of the stored locks and records. Not thread-safe.
+ */
 public final class PendingLocks implements LockView {
   private final LockTable stored;
   private final List<LockChange> changes = new ArrayList<>(0);

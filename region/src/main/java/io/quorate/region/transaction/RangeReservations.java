@@ -11,9 +11,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves ranges of a region for transactions that have lost against other writes, so that they can read and commit
- * undisturbed. Reservations exclude each other, and the oldest transaction comes first. They exist only in the leader's
- * memory, so correctness must not depend on them. Not thread-safe. Pure: the time is an argument.
+ * Reserves ranges of a region for transactions that have lost against other writes, so that they
+ * can read and commit undisturbed. Reservations exclude each other, and the oldest transaction
+ * comes first. They exist only in the leader's memory, so correctness must not depend on them. Not
+ * thread-safe. Pure: the time is an argument.
  *
  * @param <W> data of a waiting request
  */
@@ -113,7 +114,9 @@ public final class RangeReservations<W> {
     return null;
   }
 
-  /** Lets a write wait for the end of a reservation in the range. Returns false if there is none. */
+  /**
+   * Lets a write wait for the end of a reservation in the range. Returns false if there is none.
+   */
   public boolean delay(KeyRange range, W write) {
     Held<W> held = holder(range, null);
     if (held != null) {

@@ -3,7 +3,8 @@ package io.quorate.region.transaction;
 import io.quorate.model.KeyRange;
 
 /**
- * Lock on keys that a transaction has read. No other transaction can write there, not even keys that do not exist yet.
+ * Lock on keys that a transaction has read. No other transaction can write there, not even keys
+ * that do not exist yet.
  *
  * @param range one or more keys
  */

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Everything that a transaction writes in one region, and everything it read there that must not have changed.
+ * Everything that a transaction writes in one region, and everything it read there that must not
+ * have changed.
  *
  * @param writes each key at most once
  * @param reads ranges of one or more keys
@@ -44,7 +45,10 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
       return intent.keysFrom(key);
     }
 
-    /** Returns the intent with its final value and lease. An update must have a result in this state. */
+    /**
+     * Returns the intent with its final value and lease. An update must have a result in this
+     * state.
+     */
     public WriteLock.Intent evaluate(VersionSource state) {
       if (keepsLease) {
         return new WriteLock.Intent(

@@ -21,7 +21,10 @@ public sealed interface TxnKeyError {
   /** The key was written after the transaction's start revision. */
   record Conflict(Bytes key, long revision) implements TxnKeyError {}
 
-  /** The commit revision must be at least {@code minCommit}, because lower revisions were already read. */
+  /**
+   * The commit revision must be at least {@code minCommit}, because lower revisions were already
+   * read.
+   */
   record TooLow(long minCommit) implements TxnKeyError {}
 
   /** The transaction was committed at this revision. */

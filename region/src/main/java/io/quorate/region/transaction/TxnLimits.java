@@ -20,8 +20,8 @@ public final class TxnLimits {
   public static final int DEFAULT_SCANNED = 1000;
 
   /**
-   * Maximum distance of a revision that a trusted caller names above the newest one known to the store. If it is exceeded, the
-   * store checks with the oracle whether the revision was assigned.
+   * Maximum distance of a revision that a trusted caller names above the newest one known to the
+   * store. If it is exceeded, the store checks with the oracle whether the revision was assigned.
    */
   public static final long MAX_AHEAD = 1 << 16;
 

@@ -5,8 +5,8 @@ import io.quorate.model.KeyRange;
 import java.util.List;
 
 /**
- * Decision on a transaction at its primary key. Under another key, a rollback record that refuses further prewrites of
- * the transaction there.
+ * Decision on a transaction at its primary key. Under another key, a rollback record that refuses
+ * further prewrites of the transaction there.
  *
  * @param key primary key, or the key whose prewrites are refused
  * @param start start revision of the transaction

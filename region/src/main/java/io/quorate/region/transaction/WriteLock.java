@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lock on a key that a transaction writes, or on a range that it deletes. No other request can write the key, or read it at or above the least commit
- * revision.
+ * Lock on a key that a transaction writes, or on a range that it deletes. No other request can
+ * write the key, or read it at or above the least commit revision.
  *
  * @param key user key; of a range, its start
  * @param lockHolder transaction that holds the lock
@@ -25,7 +25,8 @@ public record WriteLock(
    * @param sub position among all writes of the transaction
    * @param delete whether the key is deleted; lease and value are ignored then
    * @param ttlMillis time to live; 0 for none
-   * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
+   * @param blind whether the transaction has not read the key, so that writes after its start are
+   *     no conflicts
    * @param range present if all keys of a range are deleted, at consecutive positions
    * @param keepDeadline whether the time continues if the key already has this time to live
    */
@@ -69,7 +70,10 @@ public record WriteLock(
       this(sub, delete, lease, value, 0, false);
     }
 
-    /** Returns whether builds below feature level {@link Protocol#KEY_OPERATIONS} can read this intent. */
+    /**
+     * Returns whether builds below feature level {@link Protocol#KEY_OPERATIONS} can read this
+     * intent.
+     */
     boolean isBasic() {
       return ttlMillis == 0 && !blind;
     }
@@ -79,8 +83,8 @@ public record WriteLock(
    * The end of a range that a transaction deletes.
    *
    * @param end exclusive; empty if there is none
-   * @param committed whether the deletion is committed at the lock's least commit revision. The lock then covers the keys that
-   *     have no tombstone yet
+   * @param committed whether the deletion is committed at the lock's least commit revision. The
+   *     lock then covers the keys that have no tombstone yet
    */
   public record DeletedRange(Bytes end, boolean committed) {}
 

@@ -17,12 +17,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads old changes for one region's watchers, slice by slice. Uses the change index, at a cost proportional to the
- * changes. If the index of this store may be incomplete, it scans the versions once and sorts the result. Owned by
- * the hub. Thread-safe. Blocks on disk I/O.
+ * Reads old changes for one region's watchers, slice by slice. Uses the change index, at a cost
+ * proportional to the changes. If the index of this store may be incomplete, it scans the versions
+ * once and sorts the result. Owned by the hub. Thread-safe. Blocks on disk I/O.
  */
 final class CatchUp {
-  /** Number of revisions from which reading their index costs more than reading the first versions of a range. */
+  /**
+   * Number of revisions from which reading their index costs more than reading the first versions
+   * of a range.
+   */
   private static final int MANY_REVISIONS = 64;
 
   private static final int FEW_CHANGES = 8;

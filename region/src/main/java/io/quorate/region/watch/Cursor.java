@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Progress of one watcher. A lagging watcher reads changes from disk. A live one receives applied changes in its queue.
- * If the queue exceeds its limit, it is dropped and the watcher lags again. Guarded by the monitor of its {@link WatchState}, except for
- * members marked as thread-safe.
+ * Progress of one watcher. A lagging watcher reads changes from disk. A live one receives applied
+ * changes in its queue. If the queue exceeds its limit, it is dropped and the watcher lags again.
+ * Guarded by the monitor of its {@link WatchState}, except for members marked as thread-safe.
  */
 final class Cursor {
   /** Source of the next events. */
@@ -120,9 +120,9 @@ final class Cursor {
   }
 
   /**
-   * Inserts the event in revision order. A transaction over several regions may be applied after changes with greater
-   * revisions, and its events must be sent first. An event may arrive twice, if it is applied while the changes behind
-   * its lock are being read.
+   * Inserts the event in revision order. A transaction over several regions may be applied after
+   * changes with greater revisions, and its events must be sent first. An event may arrive twice,
+   * if it is applied while the changes behind its lock are being read.
    */
   private boolean insert(Event event) {
     ArrayDeque<Event> later = new ArrayDeque<>(0);
@@ -144,8 +144,8 @@ final class Cursor {
   }
 
   /**
-   * Like {@link #lag}, for a live watcher that has sent or queued all its events up to the revision. An idle watcher must
-   * not continue at its last event, which may be compacted.
+   * Like {@link #lag}, for a live watcher that has sent or queued all its events up to the
+   * revision. An idle watcher must not continue at its last event, which may be compacted.
    */
   void lagAfter(long revision) {
     Event next = queue.peek();
@@ -160,7 +160,8 @@ final class Cursor {
   }
 
   /**
-   * Takes events up to the revision from the queue: about {@code bytes} bytes, and at least one event if there is one.
+   * Takes events up to the revision from the queue: about {@code bytes} bytes, and at least one
+   * event if there is one.
    */
   List<Event> take(int bytes, long bound) {
     List<Event> taken = new ArrayList<>();
@@ -207,7 +208,10 @@ final class Cursor {
     return !queue.isEmpty() || (tooMuchHeld && state != State.LIVE);
   }
 
-  /** Records that more events wait for a lock than the queue can hold. They are read when the lock is released. */
+  /**
+   * Records that more events wait for a lock than the queue can hold. They are read when the lock
+   * is released.
+   */
   void holdBack() {
     tooMuchHeld = true;
   }
@@ -231,8 +235,8 @@ final class Cursor {
   }
 
   /**
-   * Records that the watcher learns that all events up to the revision were sent. If its queue is dropped, it continues
-   * from there, since older changes may be removed.
+   * Records that the watcher learns that all events up to the revision were sent. If its queue is
+   * dropped, it continues from there, since older changes may be removed.
    */
   long markDelivered(long resolved) {
     ChangeRevision end = ChangeRevision.endOf(resolved);

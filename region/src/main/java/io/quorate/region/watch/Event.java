@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change as watchers receive it. All watchers share it, and it is encoded only once. Thread-safe; two threads may
- * encode it at the same time without harm.
+ * A change as watchers receive it. All watchers share it, and it is encoded only once. Thread-safe;
+ * two threads may encode it at the same time without harm.
  */
 final class Event {
   /** Size of an event in addition to its key and value, for limits. */
@@ -35,7 +35,9 @@ final class Event {
 
   /** Finds older versions. */
   interface Versions {
-    /** Returns the version at the revision, see {@link io.quorate.region.storage.RegionStore#at}. */
+    /**
+     * Returns the version at the revision, see {@link io.quorate.region.storage.RegionStore#at}.
+     */
     Version at(Bytes key, long revision);
   }
 
@@ -93,8 +95,8 @@ final class Event {
   }
 
   /**
-   * Returns the encoded event with the previous version of the key. Omits it if garbage collection may have removed it.
-   * May block on disk I/O.
+   * Returns the encoded event with the previous version of the key. Omits it if garbage collection
+   * may have removed it. May block on disk I/O.
    *
    * @param gcSafePoint returns the GC safe point; called after the read
    */

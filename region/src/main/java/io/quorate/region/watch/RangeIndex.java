@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the holders of all ranges that contain a key. Single keys are found by hash. Other ranges are in an interval tree: a treap
- * ordered by start, whose nodes store the greatest end below them. So a change takes logarithmic time. Not thread-safe.
+ * Finds the holders of all ranges that contain a key. Single keys are found by hash. Other ranges
+ * are in an interval tree: a treap ordered by start, whose nodes store the greatest end below them.
+ * So a change takes logarithmic time. Not thread-safe.
  *
  * @param <H> holder; each has one range, and is compared by identity
  */

@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the version scans of a store with their results. A scan belongs to a range of a replica, not to a watcher: a
- * client that pauses or restarts its watch continues the same scan. Thread-safe.
+ * Keeps the version scans of a store with their results. A scan belongs to a range of a replica,
+ * not to a watcher: a client that pauses or restarts its watch continues the same scan.
+ * Thread-safe.
  */
 final class ScanCache {
   private static final int SCANS_MAX = 1024;
@@ -24,7 +25,8 @@ final class ScanCache {
   private record Key(RegionStore replica, KeyRange range) {}
 
   /**
-   * A scan with its results so far. Callers must hold its monitor while they use {@code versions} or {@code changes}.
+   * A scan with its results so far. Callers must hold its monitor while they use {@code versions}
+   * or {@code changes}.
    *
    * @param after position of the last change that is not included
    * @param upTo last included revision; no change up to it may be applied later

@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The changes that a scan has found, in the order of their revisions. Not thread-safe. Blocks on disk I/O. */
+/**
+ * The changes that a scan has found, in the order of their revisions. Not thread-safe. Blocks on
+ * disk I/O.
+ */
 final class SortedChanges {
   private static final int BLOCK_BYTES = 16 << 10;
 
@@ -78,7 +81,9 @@ final class SortedChanges {
   }
 
   private static final class Format implements ExternalSort.Format<ChangeRevision, NotedChange> {
-    /** Size of an encoded change without its key: revision, sub-revision, type, length of the key. */
+    /**
+     * Size of an encoded change without its key: revision, sub-revision, type, length of the key.
+     */
     private static final int FIXED_BYTES = Long.BYTES + Integer.BYTES + 1 + Integer.BYTES;
 
     @Override

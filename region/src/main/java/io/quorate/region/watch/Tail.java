@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The newest applied batches of a region, kept while a watcher catches up. Changes that were applied during its last
- * slice come from here. Otherwise it might never reach the end. Guarded by the monitor of its {@link WatchState}.
+ * The newest applied batches of a region, kept while a watcher catches up. Changes that were
+ * applied during its last slice come from here. Otherwise it might never reach the end. Guarded by
+ * the monitor of its {@link WatchState}.
  */
 final class Tail {
   private record Batch(long index, List<Event> events, long bytes) {}

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches of one client stream. Serves them in turn while the stream can take data. Owned by the transport, which
- * closes it. Thread-safe. Messages are sent on the watch threads, one at a time.
+ * The watches of one client stream. Serves them in turn while the stream can take data. Owned by
+ * the transport, which closes it. Thread-safe. Messages are sent on the watch threads, one at a
+ * time.
  */
 public final class WatchConnection {
   private static final Logger LOG = LoggerFactory.getLogger(WatchConnection.class);

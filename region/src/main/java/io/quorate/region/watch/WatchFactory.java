@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Creates watch hubs and connections with the limits, metrics and memory of one store. Owned by the store's
- * engine. Thread-safe.
+ * Creates watch hubs and connections with the limits, metrics and memory of one store. Owned by the
+ * store's engine. Thread-safe.
  */
 public final class WatchFactory {
   private final WatchLimits limits;
@@ -22,7 +22,10 @@ public final class WatchFactory {
   private final WatchMeters meters;
   private final ScanCache scans;
 
-  /** The events that the connections of a namespace may queue together, as long as it has a connection. */
+  /**
+   * The events that the connections of a namespace may queue together, as long as it has a
+   * connection.
+   */
   private final LoadingCache<Integer, MemoryPool> shares =
       Caffeine.newBuilder().weakValues().build(this::newShare);
 

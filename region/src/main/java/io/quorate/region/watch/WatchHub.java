@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the applied changes and resolved revisions of one replica to its watchers. Owned by the region's state machine.
- * Thread-safe.
+ * Passes the applied changes and resolved revisions of one replica to its watchers. Owned by the
+ * region's state machine. Thread-safe.
  */
 public final class WatchHub {
 
@@ -80,7 +80,8 @@ public final class WatchHub {
    * Called on the apply thread after each write has become readable.
    *
    * @param lastAppliedRevision greatest applied revision
-   * @param unlisted ranges with changes that are not among the mutations. Their watchers continue from disk
+   * @param unlisted ranges with changes that are not among the mutations. Their watchers continue
+   *     from disk
    */
   public void applied(
       long lastAppliedRevision,
@@ -139,7 +140,10 @@ public final class WatchHub {
     }
   }
 
-  /** Called on the apply thread before {@link #applied}. Ends the watches that would miss restored keys. */
+  /**
+   * Called on the apply thread before {@link #applied}. Ends the watches that would miss restored
+   * keys.
+   */
   public void restored(AppliedRestore restore) {
     catchUp.restored(restore);
     synchronized (state) {
@@ -148,7 +152,10 @@ public final class WatchHub {
     }
   }
 
-  /** Called on the apply thread after locks were added or released. Watchers that waited for a lock continue. */
+  /**
+   * Called on the apply thread after locks were added or released. Watchers that waited for a lock
+   * continue.
+   */
   public void unlocked() {
     synchronized (state) {
       state.watchers.unlocked();
@@ -175,8 +182,8 @@ public final class WatchHub {
   }
 
   /**
-   * Called on the apply thread after the range has changed. Ends the watches whose range is not completely in the
-   * region any more.
+   * Called on the apply thread after the range has changed. Ends the watches whose range is not
+   * completely in the region any more.
    */
   public void reshaped(RegionError where) {
     synchronized (state) {

@@ -1,14 +1,17 @@
 package io.quorate.region.watch;
 
 /**
- * Limits for watches on one store. A watcher that exceeds a limit loses no events: its queue is dropped, and it
- * continues from disk.
+ * Limits for watches on one store. A watcher that exceeds a limit loses no events: its queue is
+ * dropped, and it continues from disk.
  *
  * @param watcherBytes maximum size of queued events per watcher
  * @param connectionBytes maximum size of queued events for all watchers of one connection
- * @param storeBytes maximum size of queued events for all watchers of the store; an event counts once per watcher
- * @param tailBytes maximum size of the newest changes that a region keeps for watchers that catch up
- * @param sliceBytes size of the events sent to one watcher before the next one is served; a single event may exceed it
+ * @param storeBytes maximum size of queued events for all watchers of the store; an event counts
+ *     once per watcher
+ * @param tailBytes maximum size of the newest changes that a region keeps for watchers that catch
+ *     up
+ * @param sliceBytes size of the events sent to one watcher before the next one is served; a single
+ *     event may exceed it
  * @param sliceChanges number of changes checked for one watcher before the next one is served
  * @param sweepChanges maximum number of changes that one step of a version scan sorts in memory
  * @param watches maximum number of watches per connection; more are refused

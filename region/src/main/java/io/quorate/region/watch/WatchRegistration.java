@@ -3,7 +3,10 @@ package io.quorate.region.watch;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 
-/** A new watch that waits for the decision of its region. It must be admitted or rejected once. Thread-safe. */
+/**
+ * A new watch that waits for the decision of its region. It must be admitted or rejected once.
+ * Thread-safe.
+ */
 public final class WatchRegistration {
   private final WatchConnection connection;
   private final Cursor cursor;

@@ -7,8 +7,8 @@ import io.quorate.proto.WatchResponse;
 /** Sends the messages of a connection. Not thread-safe. Never blocks. */
 public interface WatchSink {
   /**
-   * Returns whether the stream can take another message. When this becomes true again, {@link WatchConnection#wake} is
-   * called.
+   * Returns whether the stream can take another message. When this becomes true again,
+   * {@link WatchConnection#wake} is called.
    */
   boolean ready();
 

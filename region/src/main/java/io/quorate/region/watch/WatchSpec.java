@@ -14,7 +14,8 @@ import io.quorate.region.storage.NotedChange;
  * @param previous whether events include the previous version
  * @param resumed whether the client has already received everything before the start
  * @param anyReplica whether a replica that is not the leader may serve the watch
- * @param belowCompacted whether the watch may start below the compacted revision, down to the GC safe point
+ * @param belowCompacted whether the watch may start below the compacted revision, down to the GC
+ *     safe point
  */
 public record WatchSpec(
     long id,

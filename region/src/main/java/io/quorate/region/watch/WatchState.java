@@ -4,8 +4,9 @@ import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.LockTable;
 
 /**
- * The watchers of one replica, and how far the replica has applied. {@link WatchHub} writes it, and {@link WatcherService} serves the
- * watchers from it. Not thread-safe: both hold its monitor, but never during disk I/O or encoding.
+ * The watchers of one replica, and how far the replica has applied. {@link WatchHub} writes it, and
+ * {@link WatcherService} serves the watchers from it. Not thread-safe: both hold its monitor, but
+ * never during disk I/O or encoding.
  */
 /*
  * No event is lost between disk and queue. A watcher that catches up reads the state after a write, whose number was
@@ -38,8 +39,8 @@ final class WatchState {
   }
 
   /**
-   * Returns the last revision that the watcher may receive. It is below every revision at which a lock in its range may
-   * still commit.
+   * Returns the last revision that the watcher may receive. It is below every revision at which a
+   * lock in its range may still commit.
    */
   long bound(Cursor cursor) {
     LockTable locks = epochState.locks();

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Adds and removes the watchers of one replica, and sends each its next events, from its queue or from disk. Thread-safe.
+ * Adds and removes the watchers of one replica, and sends each its next events, from its queue or
+ * from disk. Thread-safe.
  */
 final class WatcherService {
   /** Maximum size of a response with previous values, in slices. */
@@ -39,7 +40,10 @@ final class WatcherService {
     this.onBroken = onBroken;
   }
 
-  /** Adds a watcher. Called on the region's mailbox. Returns false if the region no longer contains its range. */
+  /**
+   * Adds a watcher. Called on the region's mailbox. Returns false if the region no longer contains
+   * its range.
+   */
   boolean open(Cursor cursor) {
     synchronized (state) {
       if (!store.descriptor().range().contains(cursor.spec().range())) {
@@ -86,7 +90,8 @@ final class WatcherService {
   }
 
   /**
-   * Sends the watcher's next slice to the sink. May block on disk I/O. Calls for the same cursor must not overlap.
+   * Sends the watcher's next slice to the sink. May block on disk I/O. Calls for the same cursor
+   * must not overlap.
    *
    * @return whether the watcher has more data to send immediately
    */
@@ -127,7 +132,10 @@ final class WatcherService {
     return read(cursor, job, out, sink);
   }
 
-  /** Makes a watcher continue from disk, where the size of previous values is known before a slice is taken. */
+  /**
+   * Makes a watcher continue from disk, where the size of previous values is known before a slice
+   * is taken.
+   */
   private void lagAfter(Cursor cursor, Event sent) {
     synchronized (state) {
       if (cursor.isLive() && cursor.last() == null) {
@@ -276,8 +284,8 @@ final class WatcherService {
   }
 
   /**
-   * Called when serving a watcher has failed. If the storage cannot be read, the replica stops instead of sending wrong
-   * data. Any other failure ends only this watch.
+   * Called when serving a watcher has failed. If the storage cannot be read, the replica stops
+   * instead of sending wrong data. Any other failure ends only this watch.
    */
   void broken(Cursor cursor, RuntimeException problem) {
     if (problem instanceof CorruptDataException || problem instanceof DiskFailedException) {

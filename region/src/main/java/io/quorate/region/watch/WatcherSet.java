@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The watchers of one replica. Indexes them by key range, and tracks which ones wait for a resolved revision and how
- * many lag. Guarded by the lock of its {@link WatchHub}, except for {@link #needsResolvedRevision}.
+ * The watchers of one replica. Indexes them by key range, and tracks which ones wait for a resolved
+ * revision and how many lag. Guarded by the lock of its {@link WatchHub}, except for
+ * {@link #needsResolvedRevision}.
  */
 final class WatcherSet {
   private final WatchMeters meters;
@@ -30,9 +31,7 @@ final class WatcherSet {
   /** Whether a live watcher waits for a resolved revision. */
   private volatile boolean waiting;
 
-  /**
-   * @param tail newest events; kept only while a watcher lags
-   */
+  /** @param tail newest events; kept only while a watcher lags */
   WatcherSet(WatchMeters meters, Tail tail) {
     this.meters = meters;
     this.tail = tail;
@@ -128,7 +127,10 @@ final class WatcherSet {
     }
   }
 
-  /** Records that the watcher waits for a resolved revision. Returns whether one must be requested now. */
+  /**
+   * Records that the watcher waits for a resolved revision. Returns whether one must be requested
+   * now.
+   */
   boolean awaitResolvedRevision(Cursor cursor) {
     if (cursor.last() != null || !cursors.contains(cursor)) {
       return false;

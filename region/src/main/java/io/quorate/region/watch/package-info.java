@@ -1,6 +1,7 @@
 /**
- * Watches of one region: their registration, their progress, and the delivery of events from the log or the disk.
- * Independent of the transport, which provides a {@link io.quorate.region.watch.WatchSink}.
+ * Watches of one region: their registration, their progress, and the delivery of events from the
+ * log or the disk. Independent of the transport, which provides a
+ * {@link io.quorate.region.watch.WatchSink}.
  */
 @Internal
 @NullMarked

@@ -45,7 +45,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts between messages of distributed transactions and commands, outcomes and locks. Stateless. */
+/**
+ * Converts between messages of distributed transactions and commands, outcomes and locks.
+ * Stateless.
+ */
 public final class TxnMessages {
   /** The keys of a deleted range count on from its position, and must not overflow it. */
   private static final int MAX_RANGE_SUB = Integer.MAX_VALUE / 2;

@@ -1,4 +1,7 @@
-/** Conversion between messages and the region's commands, queries and outcomes. No other package does it. */
+/**
+ * Conversion between messages and the region's commands, queries and outcomes. No other package
+ * does it.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.wire;

@@ -132,7 +132,10 @@ final class RegionCluster implements AutoCloseable {
         .findFirst();
   }
 
-  /** Waits until the leader's store is known, and returns its id. The leader may lose leadership at any time. */
+  /**
+   * Waits until the leader's store is known, and returns its id. The leader may lose leadership at
+   * any time.
+   */
   long leaderStore(RegionId region) {
     return Awaitility.await()
         .pollDelay(Duration.ZERO)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -128,7 +129,7 @@ class RegionHostIT {
       }
     }
     try (RegionCluster cluster = new RegionCluster(directory)) {
-      var unused = cluster.oracle.next(1000);
+      Futures.ignore(cluster.oracle.next(1000));
       revisions.forEach((key, revision) -> assertThat(
               cluster.send(LOW, get(key)).getGet().getKv().getModRevision())
           .isEqualTo(revision));
@@ -203,9 +204,9 @@ class RegionHostIT {
         await(() -> done.get() > before + 20);
         RegionHost leader = cluster.leader(LOW);
         long next = cluster.leaderStore(LOW) % 3 + 1;
-        var unused = leader
+        Futures.ignore(leader
             .transferLeadership(leader.descriptor().peerOn(new StoreId(next)).orElseThrow())
-            .exceptionally(refused -> null);
+            .exceptionally(refused -> null));
       }
       over.set(true);
       for (Future<?> loop : loops) {

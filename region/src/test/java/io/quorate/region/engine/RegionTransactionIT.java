@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One transaction over two regions on three stores. The test sends each message of the coordinator and of conflicting
- * clients itself.
+ * One transaction over two regions on three stores. The test sends each message of the coordinator
+ * and of conflicting clients itself.
  */
 class RegionTransactionIT {
   private static final RegionId LOW = new RegionId(10);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksIterator;
 
-/** Replicas are created from snapshots, moved and removed during writes, on stores with real logs and databases. */
+/**
+ * Replicas are created from snapshots, moved and removed during writes, on stores with real logs
+ * and databases.
+ */
 class ReplicaMoveIT {
   private static final RegionId REGION = new RegionId(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -85,10 +89,10 @@ class ReplicaMoveIT {
           .until(() -> cluster.leader(REGION).health().pending().isEmpty());
       change(cluster, Kind.PROMOTE, learner(4, 14));
       await().atMost(TIMEOUT).until(() -> {
-        var unused = cluster
+        Futures.ignore(cluster
             .leader(REGION)
             .transferLeadership(Peer.voter(4, 14))
-            .exceptionally(busy -> null);
+            .exceptionally(busy -> null));
         return cluster.leaderStore(REGION) == 4;
       });
       change(cluster, Kind.REMOVE, Peer.voter(1, 11));
@@ -141,8 +145,8 @@ class ReplicaMoveIT {
   }
 
   /**
-   * Found by soak-watch with seed 2101: after a failure, a leader kept its log, which remained the leader. No replica
-   * served the region.
+   * Found by soak-watch with seed 2101: after a failure, a leader kept its log, which remained the
+   * leader. No replica served the region.
    */
   @Test
   void failedLeaderIsReplaced() {
@@ -206,7 +210,10 @@ class ReplicaMoveIT {
     });
   }
 
-  /** Waits until the replica is destroyed: by itself, if it learns of its removal in time, or by PD's command. */
+  /**
+   * Waits until the replica is destroyed: by itself, if it learns of its removal in time, or by
+   * PD's command.
+   */
   private static void awaitGone(RegionCluster cluster, long store, long replica) {
     await().atMost(TIMEOUT).until(() -> {
       long membership = cluster.leader(REGION).descriptor().epoch().membership();

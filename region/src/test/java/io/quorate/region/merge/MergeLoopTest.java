@@ -54,7 +54,10 @@ final class MergeLoopTest {
         .containsExactly(SYNC, REQUEST.as(MergeMessage.Kind.FROZEN));
   }
 
-  /** A frozen right region requests the result of its merge, after the left region was merged into a third one. */
+  /**
+   * A frozen right region requests the result of its merge, after the left region was merged into a
+   * third one.
+   */
   private static List<Object> responsesOfTheSuccessor(MergeState left) {
     return actions(REQUEST, new Replica(region(1), MergeState.NONE.committed(9, LEFT, left)));
   }

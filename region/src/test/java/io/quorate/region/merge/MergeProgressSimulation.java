@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * The merge protocol alone: two logs, and three stores that apply them with any delay. Messages are lost, duplicated or
- * late. All stores coordinate at the same time, and each may lose its state at any moment. This is more than leader
- * changes, crashes and pauses can cause.
+ * The merge protocol alone: two logs, and three stores that apply them with any delay. Messages are
+ * lost, duplicated or late. All stores coordinate at the same time, and each may lose its state at
+ * any moment. This is more than leader changes, crashes and pauses can cause.
  */
 class MergeProgressSimulation {
   private static final int STORES = 3;

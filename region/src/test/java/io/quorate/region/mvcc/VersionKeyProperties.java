@@ -11,7 +11,10 @@ import java.util.Random;
 
 /** The encoded storage keys of versions are ordered by key, then revision, then sub-revision. */
 final class VersionKeyProperties {
-  /** Returns a key with many bytes that must be escaped. Lengths vary around the length of the filter prefix. */
+  /**
+   * Returns a key with many bytes that must be escaped. Lengths vary around the length of the
+   * filter prefix.
+   */
   private static Bytes key(Random random) {
     byte[] key = new byte[random.nextInt(40)];
     for (int i = 0; i < key.length; i++) {

@@ -6,7 +6,10 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A region with one entry in progress at a time, and different kinds of clients. Times are in nanoseconds. */
+/**
+ * A region with one entry in progress at a time, and different kinds of clients. Times are in
+ * nanoseconds.
+ */
 class GroupCommitPolicyTest {
   private static final long MS = 1_000_000;
   private static final long ENTRY = 2 * MS;
@@ -93,7 +96,10 @@ class GroupCommitPolicyTest {
     return new Run(entries, responseCount);
   }
 
-  /** Returns the share of delayed entries if each contains 40 writes, and as many arrive while it is in progress. */
+  /**
+   * Returns the share of delayed entries if each contains 40 writes, and as many arrive while it is
+   * in progress.
+   */
   private static double waitsWhereAsManyCome() {
     GroupCommitPolicy groupCommitPolicy = new GroupCommitPolicy(LONGEST);
     int perEntry = 40;

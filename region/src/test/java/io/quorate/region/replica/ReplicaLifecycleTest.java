@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.admission.BackgroundBudget;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -49,7 +50,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.WriteBatch;
 
-/** Recovery of a replica after a crash or a failure during its creation or removal, on a real database. */
+/**
+ * Recovery of a replica after a crash or a failure during its creation or removal, on a real
+ * database.
+ */
 @SuppressWarnings("deprecation") // The constructors take hooks.
 class ReplicaLifecycleTest {
   static final RegionId REGION = new RegionId(7);
@@ -177,7 +181,7 @@ class ReplicaLifecycleTest {
         await().atMost(TIMEOUT).until(() -> log.leadership().leading());
         breakInstall(disk);
         // An unreadable entry stops the log, like a failed installation.
-        var unused = log.propose(new byte[] {99, 99, 99}, log.leadership().term());
+        Futures.ignore(log.propose(new byte[] {99, 99, 99}, log.leadership().term()));
 
         await()
             .atMost(TIMEOUT)

@@ -198,8 +198,8 @@ class SnapshotAfterMergeTest {
   }
 
   /**
-   * The snapshot was offered to an earlier replica, which was removed. A replica created after the merge has no right
-   * region on its store, so the old snapshot is useless for it.
+   * The snapshot was offered to an earlier replica, which was removed. A replica created after the
+   * merge has no right region on its store, so the old snapshot is useless for it.
    */
   @Test
   void snapshotFromBeforeAMergeIsUselessForAReplicaAddedAfterIt() throws Exception {
@@ -235,7 +235,10 @@ class SnapshotAfterMergeTest {
     }
   }
 
-  /** The new region may have reached the receiver first. It would then refuse the old range at every retry. */
+  /**
+   * The new region may have reached the receiver first. It would then refuse the old range at every
+   * retry.
+   */
   @Test
   void snapshotFromBeforeASplitIsNotOfferedAgain() {
     try (TestStore disk = open("sender")) {

@@ -47,8 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
 /**
- * A snapshot replaces regions that were merged into its region, while they are destroyed, split or claimed by others.
- * Uses real databases.
+ * A snapshot replaces regions that were merged into its region, while they are destroyed, split or
+ * claimed by others. Uses real databases.
  */
 class TakeoverTest {
   private static final RegionId LEFT = new RegionId(6);
@@ -75,8 +75,9 @@ class TakeoverTest {
   }
 
   /**
-   * Found by bench/elastic random with seed 923: PD had the remaining replicas of merged regions destroyed while a
-   * snapshot of the merged region replaced them. This deleted data of the snapshot.
+   * Found by bench/elastic random with seed 923: PD had the remaining replicas of merged regions
+   * destroyed while a snapshot of the merged region replaced them. This deleted data of the
+   * snapshot.
    */
   @Test
   void destructionDoesNotAffectTheReplacingReplica() throws Exception {
@@ -136,7 +137,8 @@ class TakeoverTest {
   }
 
   /**
-   * The log of the ended region still runs here, but must not create a region in a range that belongs to another one.
+   * The log of the ended region still runs here, but must not create a region in a range that
+   * belongs to another one.
    */
   @Test
   void removedRegionIsNotSplit() throws Exception {
@@ -165,7 +167,10 @@ class TakeoverTest {
     }
   }
 
-  /** A region that was split off in the meantime, and that the snapshot does not list, keeps its range. */
+  /**
+   * A region that was split off in the meantime, and that the snapshot does not list, keeps its
+   * range.
+   */
   @Test
   void snapshotDoesNotReplaceAnUnknownRegion() throws Exception {
     try (TestStore disk = open("store");
@@ -195,8 +200,8 @@ class TakeoverTest {
   }
 
   /**
-   * Both snapshots could replace a third region, which is always deleted as a whole. This would also delete the data of
-   * the first snapshot.
+   * Both snapshots could replace a third region, which is always deleted as a whole. This would
+   * also delete the data of the first snapshot.
    */
   @Test
   void twoSnapshotsDoNotTakeOnePlace() throws Exception {
@@ -217,8 +222,8 @@ class TakeoverTest {
   }
 
   /**
-   * The merged region was found corrupt before the start, so it is not open. It must be destroyed before a snapshot can
-   * replace it.
+   * The merged region was found corrupt before the start, so it is not open. It must be destroyed
+   * before a snapshot can replace it.
    */
   @Test
   void corruptReplicaIsDestroyedFirst() throws Exception {

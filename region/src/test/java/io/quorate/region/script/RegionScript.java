@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the results of commands and reads on one region with text files. Every command gets the next revision. */
+/**
+ * Compares the results of commands and reads on one region with text files. Every command gets the
+ * next revision.
+ */
 final class RegionScript {
   @TempDir
   private Path directory;

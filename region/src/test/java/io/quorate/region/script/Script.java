@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A text file of test cases. Each has its input, a line of dashes, the expected output, and an empty line. Lines that
- * start with # are comments. {@code -Drewrite} writes the actual output into the file.
+ * A text file of test cases. Each has its input, a line of dashes, the expected output, and an
+ * empty line. Lines that start with # are comments. {@code -Drewrite} writes the actual output into
+ * the file.
  */
 final class Script {
   private static final Path DIRECTORY = Path.of("src/test/resources/scripts");

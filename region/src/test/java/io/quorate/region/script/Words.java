@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Parser for the scripts. A range is {@code a..c}, {@code a..} without an end, or {@code a*} for a prefix; {@code ''}
- * is the empty key.
+ * Parser for the scripts. A range is {@code a..c}, {@code a..} without an end, or {@code a*} for a
+ * prefix; {@code ''} is the empty key.
  */
 final class Words {
   private Words() {}
@@ -39,8 +39,8 @@ final class Words {
   }
 
   /**
-   * Parses {@code put k v [prev] [lease=7] [ignore-value] [ignore-lease]}, {@code del r [prev]} or {@code get/range r
-   * options}.
+   * Parses {@code put k v [prev] [lease=7] [ignore-value] [ignore-lease]}, {@code del r [prev]} or
+   * {@code get/range r options}.
    */
   static Operation operation(String line) {
     List<String> words = List.of(line.split(" "));
@@ -93,8 +93,8 @@ final class Words {
   }
 
   /**
-   * Parses the lines {@code if target range relation what}, {@code then operation} and {@code else operation}. The
-   * lines of a nested {@code txn} follow it, indented by two more spaces.
+   * Parses the lines {@code if target range relation what}, {@code then operation} and {@code else
+   * operation}. The lines of a nested {@code txn} follow it, indented by two more spaces.
    */
   static Txn txn(List<String> lines) {
     List<Compare> compares = new ArrayList<>();

@@ -6,7 +6,9 @@ import io.quorate.region.oracle.RevisionBatch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An oracle without a placement driver: one counter in this process for all stores. Thread-safe. */
+/**
+ * An oracle without a placement driver: one counter in this process for all stores. Thread-safe.
+ */
 public final class CountingOracle implements Oracle {
   private final AtomicLong revision = new AtomicLong(1);
 

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The log of one replica, controlled by the test: it applies entries and completes ReadIndex requests only on command.
+ * The log of one replica, controlled by the test: it applies entries and completes ReadIndex
+ * requests only on command.
  */
 final class HeldBackLog implements ReplicatedLog<EntryResult> {
   static final long TERM = 3;

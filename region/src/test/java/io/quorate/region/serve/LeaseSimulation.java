@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Leases and their keys in regions that are split and merged, while leaders change, stores crash during revocations,
- * history is compacted, and requests between regions are late, duplicated or lost. Checks that no key is deleted before
- * its lease may expire, and that none is left when its lease has ended.
+ * Leases and their keys in regions that are split and merged, while leaders change, stores crash
+ * during revocations, history is compacted, and requests between regions are late, duplicated or
+ * lost. Checks that no key is deleted before its lease may expire, and that none is left when its
+ * lease has ended.
  */
 class LeaseSimulation {
   private static final long MILLISECOND = 1_000_000;
@@ -65,7 +66,10 @@ class LeaseSimulation {
   private static final class Held {
     final long id;
     final long ttl;
-    /** Time until which the client may rely on the lease, measured from when it sent the last acknowledged request. */
+    /**
+     * Time until which the client may rely on the lease, measured from when it sent the last
+     * acknowledged request.
+     */
     long countedOn;
 
     boolean revokeSent;
@@ -73,7 +77,10 @@ class LeaseSimulation {
     boolean gone;
 
     boolean given;
-    /** Keys with an acknowledged put under the lease. {@link #tried} also contains those without an acknowledgement. */
+    /**
+     * Keys with an acknowledged put under the lease. {@link #tried} also contains those without an
+     * acknowledgement.
+     */
     final List<Bytes> keys = new ArrayList<>();
 
     final Set<Bytes> tried = new TreeSet<>();
@@ -247,7 +254,8 @@ class LeaseSimulation {
     }
 
     /**
-     * Reads a key. It must exist as long as its client may rely on the lease, and must not exist after the revocation.
+     * Reads a key. It must exist as long as its client may rely on the lease, and must not exist
+     * after the revocation.
      */
     private void read() {
       if (over) {
@@ -302,7 +310,10 @@ class LeaseSimulation {
           });
     }
 
-    /** Checks that no disk shows the end of a lease before the time until which its client may rely on it. */
+    /**
+     * Checks that no disk shows the end of a lease before the time until which its client may rely
+     * on it.
+     */
     private void poll() {
       if (over) {
         return;
@@ -402,8 +413,8 @@ class LeaseSimulation {
     // ---------------------------------------------------------------- sending to a region
 
     /**
-     * Sends the request until the data answers it or the time has ended; the response is null then. Sometimes sends it
-     * twice or late.
+     * Sends the request until the data answers it or the time has ended; the response is null then.
+     * Sometimes sends it twice or late.
      */
     private void request(
         Request.Builder body, Bytes key, long until, Consumer<@Nullable Response> done) {

@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.rocksdb.WriteBatch;
 
-/** One region with this replica as leader. Everything runs on the test's thread, and its log does nothing by itself. */
+/**
+ * One region with this replica as leader. Everything runs on the test's thread, and its log does
+ * nothing by itself.
+ */
 @SuppressWarnings("deprecation") // The constructors take hooks.
 final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;

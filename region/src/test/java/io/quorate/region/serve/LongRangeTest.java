@@ -118,7 +118,10 @@ class LongRangeTest {
     assertThat(responseAfterGc().getRefusal().getCode()).isEqualTo(RefusalCode.COMPACTED);
   }
 
-  /** Moves the GC safe point above the revision of the read that has begun, and lets that read finish. */
+  /**
+   * Moves the GC safe point above the revision of the read that has begun, and lets that read
+   * finish.
+   */
   private Response responseAfterGc() {
     region.put("later");
     region.log.commit();

@@ -39,7 +39,10 @@ final class NaiveRegion {
     return response;
   }
 
-  /** Returns the expected response at the revision if the request writes nothing there; null if it writes. */
+  /**
+   * Returns the expected response at the revision if the request writes nothing there; null if it
+   * writes.
+   */
   @Nullable
   Response read(Request request, long revision) {
     NavigableMap<Bytes, KeyValue> before = at(revision);

@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads that were admitted before a split of their region, while their ReadIndex completes after it. */
+/**
+ * Reads that were admitted before a split of their region, while their ReadIndex completes after
+ * it.
+ */
 class ReadAcrossSplitTest {
   private static final Bytes SPLIT_KEY = Bytes.utf8("m");
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A batch of large reads may take longer than their timeout. Some must still be served, or their retries would fail in the same way. */
+/**
+ * A batch of large reads may take longer than their timeout. Some must still be served, or their
+ * retries would fail in the same way.
+ */
 class ReadBurstTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final int VALUE_BYTES = 1_000_000;

@@ -14,8 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Regions with simulated time, log and oracle. Leaders change, replicas crash, proposals are lost or have an unknown
- * outcome, and revisions arrive late.
+ * Regions with simulated time, log and oracle. Leaders change, replicas crash, proposals are lost
+ * or have an unknown outcome, and revisions arrive late.
  */
 class RegionHostSimulation {
   private static final long MILLISECOND = 1_000_000;

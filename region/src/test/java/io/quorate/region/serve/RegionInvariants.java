@@ -21,12 +21,18 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Named invariants of a region's whole history. Checked after a run, with the log and the responses to clients. */
+/**
+ * Named invariants of a region's whole history. Checked after a run, with the log and the responses
+ * to clients.
+ */
 final class RegionInvariants {
   private final SimRegion region;
   private final List<Attempt> attempts;
   private final Map<Long, Attempt> bySequence = new HashMap<>();
-  /** Revision of the last execution by sequence number. After an execution that changed something there is no other. */
+  /**
+   * Revision of the last execution by sequence number. After an execution that changed something
+   * there is no other.
+   */
   private final Map<Long, Long> done = new HashMap<>();
   /** Revision of the execution that changed something, by sequence number. */
   private final Map<Long, Long> changed = new HashMap<>();
@@ -131,7 +137,10 @@ final class RegionInvariants {
     }
   }
 
-  /** Every response equals the model's: at the log position of a write, or at the revision of any other request. */
+  /**
+   * Every response equals the model's: at the log position of a write, or at the revision of any
+   * other request.
+   */
   private void responsesAreSnapshots() {
     for (Attempt attempt : attempts) {
       if (!attempt.isDone() || attempt.request.hasGet()) {
@@ -178,8 +187,8 @@ final class RegionInvariants {
   }
 
   /**
-   * For each key, a get returns no state older than what was returned or acknowledged before it started, and none from
-   * the future.
+   * For each key, a get returns no state older than what was returned or acknowledged before it
+   * started, and none from the future.
    */
   private void getsAreLinearizable() {
     Map<Bytes, List<Attempt>> gets = new HashMap<>();
@@ -224,8 +233,8 @@ final class RegionInvariants {
   }
 
   /**
-   * Returns the revision up to which the response reflects the key; 0 if it does not. A write reflects everything
-   * logged before it.
+   * Returns the revision up to which the response reflects the key; 0 if it does not. A write
+   * reflects everything logged before it.
    */
   private long shown(Attempt attempt, Bytes key) {
     boolean wrote = done.containsKey(attempt.request.getSequence());
@@ -251,7 +260,10 @@ final class RegionInvariants {
     return new TouchedKeys(List.of(all));
   }
 
-  /** Returns the key's states by their first revision. The default instance stands for an absent key. */
+  /**
+   * Returns the key's states by their first revision. The default instance stands for an absent
+   * key.
+   */
   private NavigableMap<Long, KeyValue> versionsOf(Bytes key) {
     NavigableMap<Long, KeyValue> versions = new TreeMap<>();
     KeyValue last = KeyValue.getDefaultInstance();

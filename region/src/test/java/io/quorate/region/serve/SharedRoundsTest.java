@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests that arrive while others are in progress: they either start in parallel, or wait and share an entry or a
- * round.
+ * Requests that arrive while others are in progress: they either start in parallel, or wait and
+ * share an entry or a round.
  */
 class SharedRoundsTest {
   private static final long MILLISECOND = 1_000_000;

@@ -21,8 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Reads that save a round trip, while the leaders of the region and of PD change all the time: reads with a witness, and reads at the
- * unconfirmed revision of a PD member in the same process. Each step of their arguments is also removed once, and must be missed.
+ * Reads that save a round trip, while the leaders of the region and of PD change all the time:
+ * reads with a witness, and reads at the unconfirmed revision of a PD member in the same process.
+ * Each step of their arguments is also removed once, and must be missed.
  */
 class ShortReadSimulation {
   private static final long MILLISECOND = 1_000_000;

@@ -20,8 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Clients that send random requests to replicas and record all responses. They retry a write with an unknown outcome
- * under the same idempotency key, while the first attempt may still be in transit.
+ * Clients that send random requests to replicas and record all responses. They retry a write with
+ * an unknown outcome under the same idempotency key, while the first attempt may still be in
+ * transit.
  */
 final class SimClients {
   private static final int KEYS = 6;

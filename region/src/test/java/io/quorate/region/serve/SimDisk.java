@@ -28,8 +28,8 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * The disk of one store in a simulation. A crash loses the writes from some point after the last sync. The database is real,
- * so each write is recorded with what undoes it. Not thread-safe.
+ * The disk of one store in a simulation. A crash loses the writes from some point after the last
+ * sync. The database is real, so each write is recorded with what undoes it. Not thread-safe.
  */
 final class SimDisk {
   /** Sequence number and count before the records of a RocksDB batch. */
@@ -78,7 +78,10 @@ final class SimDisk {
     return store;
   }
 
-  /** Returns an executor that drops the tasks that are due after the next crash. They would read what it has left. */
+  /**
+   * Returns an executor that drops the tasks that are due after the next crash. They would read
+   * what it has left.
+   */
   Executor untilCrash(Executor executor) {
     int life = crashes;
     return task -> executor.execute(() -> {

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The disks of three stores for the runs of a simulation. Several runs share them, since opening a database takes
- * longer than many runs. They are replaced after some runs, since a scan of a store's regions includes those of all
- * earlier runs. Not thread-safe.
+ * The disks of three stores for the runs of a simulation. Several runs share them, since opening a
+ * database takes longer than many runs. They are replaced after some runs, since a scan of a
+ * store's regions includes those of all earlier runs. Not thread-safe.
  */
 final class SimDisks implements AfterAllCallback {
   private static final int STORES = 3;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Runs garbage collection on the replicas of a simulated keyspace, and remembers the complete history. */
+/**
+ * Runs garbage collection on the replicas of a simulated keyspace, and remembers the complete
+ * history.
+ */
 final class SimHistory {
   private static final long MILLISECOND = 1_000_000;
   private static final int RECORDS_PER_STEP = 40;
@@ -28,9 +31,7 @@ final class SimHistory {
   private final Set<String> busy = new HashSet<>();
   long removed;
 
-  /**
-   * @param keys keys that the simulation writes
-   */
+  /** @param keys keys that the simulation writes */
   SimHistory(SimRegions cluster, List<Bytes> keys) {
     this.cluster = cluster;
     this.keys = List.copyOf(keys);
@@ -92,7 +93,10 @@ final class SimHistory {
     }
   }
 
-  /** Records the versions of each key, newest first. Each step reads at the revision before the last version. */
+  /**
+   * Records the versions of each key, newest first. Each step reads at the revision before the last
+   * version.
+   */
   private void remember(RegionStore region) {
     for (Bytes key : keys) {
       if (!region.descriptor().range().contains(key)) {

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The placement driver's revision counter in simulated time, with one port per store. Its leader changes, with a new
- * term and a gap in the revisions. Requests and responses are lost or late.
+ * The placement driver's revision counter in simulated time, with one port per store. Its leader
+ * changes, with a new term and a gap in the revisions. Requests and responses are lost or late.
  */
 final class SimOracle {
   private final SimScheduler scheduler;
@@ -46,7 +46,10 @@ final class SimOracle {
     return new OracleState(revision, 0, 0, Protocol.FEATURE_LEVEL_MAX, term);
   }
 
-  /** Makes the next request for the current revision arrive late. Returns a revision that is assigned by then. */
+  /**
+   * Makes the next request for the current revision arrive late. Returns a revision that is
+   * assigned by then.
+   */
   long delayNextCurrent() {
     delayedRevision = revision + 1_000;
     return delayedRevision;

@@ -39,8 +39,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.WriteBatch;
 
 /**
- * One region with replicas on three stores, with a simulated log and oracle. The data is in real databases, which many
- * runs share; each run has its own keys.
+ * One region with replicas on three stores, with a simulated log and oracle. The data is in real
+ * databases, which many runs share; each run has its own keys.
  */
 @SuppressWarnings("deprecation") // The constructors take hooks.
 final class SimRegion {
@@ -52,7 +52,10 @@ final class SimRegion {
   final SimGroup<EntryResult> group;
   final RegionDescriptor descriptor;
   final Bytes prefix;
-  /** Content and result of each entry, from the first replica that has applied it. All others must agree. */
+  /**
+   * Content and result of each entry, from the first replica that has applied it. All others must
+   * agree.
+   */
   final Map<Long, Effect> effects = new TreeMap<>();
 
   private final List<SimDisk> disks;
@@ -145,7 +148,9 @@ final class SimRegion {
     assertThat(life).isPositive();
   }
 
-  /** Stops a replica without responses to pending requests. Its disk may lose what was not synced. */
+  /**
+   * Stops a replica without responses to pending requests. Its disk may lose what was not synced.
+   */
   void crash(int store) {
     group.stop(replica(store));
     running.remove(store);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.concurrent.BatchCounter;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -65,12 +66,15 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
 
 /**
- * A part of the keyspace on three stores. It starts as one region, which is then split and merged. Logs and oracle are
- * simulated.
+ * A part of the keyspace on three stores. It starts as one region, which is then split and merged.
+ * Logs and oracle are simulated.
  */
 @SuppressWarnings("deprecation") // The constructors take hooks.
 final class SimRegions {
-  /** Ids are part of keys, and so of the order in hash tables. They must not depend on the tests that used other databases before. */
+  /**
+   * Ids are part of keys, and so of the order in hash tables. They must not depend on the tests
+   * that used other databases before.
+   */
   private static final Map<RaftDatabase, AtomicLong> LAST_IDS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -358,7 +362,9 @@ final class SimRegions {
     return Optional.ofNullable(running.get(store - 1).get(region));
   }
 
-  /** Opens a watch stream to a store. After a crash of the store it must be closed and opened again. */
+  /**
+   * Opens a watch stream to a store. After a crash of the store it must be closed and opened again.
+   */
   WatchConnection connect(int store, WatchSink sink) {
     return watchFactory.connect(
         sink,
@@ -371,7 +377,8 @@ final class SimRegions {
   }
 
   /**
-   * Returns the newest known region that contains the key: from running replicas, or from the disks if there are none.
+   * Returns the newest known region that contains the key: from running replicas, or from the disks
+   * if there are none.
    */
   RegionDescriptor freshest(Bytes key) {
     RegionDescriptor best = null;
@@ -422,7 +429,9 @@ final class SimRegions {
     });
   }
 
-  /** Requests a split from the region's leader. It may be refused, lost, or have an unknown outcome. */
+  /**
+   * Requests a split from the region's leader. It may be refused, lost, or have an unknown outcome.
+   */
   void cut(RegionId region, List<Bytes> keys) {
     int leader = leaderStore(region);
     if (leader == 0) {
@@ -434,7 +443,7 @@ final class SimRegions {
           .map(key -> new Split.NewRegion(
               key, newId(), now.peers().stream().map(peer -> newId().value()).toList()))
           .toList();
-      var unused = host.split(new Split(now.epoch(), newRegions)).whenComplete((parts, failure) -> {
+      Futures.onComplete(host.split(new Split(now.epoch(), newRegions)), (parts, failure) -> {
         if (parts != null) {
           splits++;
         }
@@ -443,8 +452,8 @@ final class SimRegions {
   }
 
   /**
-   * Requests a merge of the region with its right neighbour, as the left leader knows it. It may be refused, lost or
-   * aborted.
+   * Requests a merge of the region with its right neighbour, as the left leader knows it. It may be
+   * refused, lost or aborted.
    */
   void join(RegionId left) {
     int leader = leaderStore(left);
@@ -459,7 +468,7 @@ final class SimRegions {
           .filter(other -> other.range().start().equals(now.range().end()))
           .findFirst()
           .ifPresent(right -> {
-            var unused = loop.begin(left, now.epoch(), right).whenComplete((begun, failure) -> {
+            Futures.onComplete(loop.begin(left, now.epoch(), right), (begun, failure) -> {
               if (failure == null) {
                 mergesBegun++;
               }

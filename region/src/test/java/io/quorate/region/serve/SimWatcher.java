@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A simple client that watches a range over simulated regions. It has one stream per region, and opens a new one after
- * the last received event when a stream ends. It checks the order per region. Completeness is checked at the end.
+ * A simple client that watches a range over simulated regions. It has one stream per region, and
+ * opens a new one after the last received event when a stream ends. It checks the order per region.
+ * Completeness is checked at the end.
  */
 final class SimWatcher {
   /** A received event. The value of a deletion is empty, and so is a missing previous value. */
@@ -60,7 +61,10 @@ final class SimWatcher {
     open(range, start - 1, List.of());
   }
 
-  /** Returns the revision up to which all events have arrived. Ignores parts whose next events were compacted. */
+  /**
+   * Returns the revision up to which all events have arrived. Ignores parts whose next events were
+   * compacted.
+   */
   long frontier() {
     return parts.stream()
         .filter(part -> !part.compacted)

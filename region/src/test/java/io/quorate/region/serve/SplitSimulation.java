@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Regions are split while clients write and read. Leaders change, replicas crash at any step, and proposals are lost or
- * have an unknown outcome.
+ * Regions are split while clients write and read. Leaders change, replicas crash at any step, and
+ * proposals are lost or have an unknown outcome.
  */
 class SplitSimulation {
   private static final long MILLISECOND = 1_000_000;
@@ -59,7 +59,9 @@ class SplitSimulation {
     private long sequence;
     private boolean over;
     private final boolean merges;
-    /** Region map that all clients share. It is as outdated as the last response that corrected it. */
+    /**
+     * Region map that all clients share. It is as outdated as the last response that corrected it.
+     */
     private final Map<Bytes, RegionDescriptor> reported = new TreeMap<>();
 
     Run(long seed, boolean merges) {
@@ -330,7 +332,10 @@ class SplitSimulation {
           .add(new Seen(attempt.start, attempt.end, revision, wrote));
     }
 
-    /** Checks that a returned value was written by a client, and not by a write that certainly had no effect. */
+    /**
+     * Checks that a returned value was written by a client, and not by a write that certainly had
+     * no effect.
+     */
     private void known(KeyValue kv) {
       if (kv.getModRevision() != 0) {
         Attempt writer = writers.get(kv.getValue().toStringUtf8());
@@ -342,8 +347,8 @@ class SplitSimulation {
     }
 
     /**
-     * For each key, in whichever region it was: an attempt that starts after the end of another one returns no older
-     * revision, and a newer one if it wrote.
+     * For each key, in whichever region it was: an attempt that starts after the end of another one
+     * returns no older revision, and a newer one if it wrote.
      */
     private void revisionsAgreeWithRealTime(Bytes key, List<Seen> seen) {
       List<Seen> byEnd = new ArrayList<>(seen);

@@ -29,8 +29,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Watchers over regions that are split and merged, change leaders, crash, and lose proposals and requests. Each watcher
- * must receive the history as it can be read by revision: completely, once, in order, and with the previous values.
+ * Watchers over regions that are split and merged, change leaders, crash, and lose proposals and
+ * requests. Each watcher must receive the history as it can be read by revision: completely, once,
+ * in order, and with the previous values.
  */
 class WatchSimulation {
   private static final long MILLISECOND = 1_000_000;
@@ -309,8 +310,8 @@ class WatchSimulation {
     }
 
     /**
-     * Compacts the history. With constant splits and merges, this waits until the GC safe points have reached the start
-     * of the regions' own change indexes.
+     * Compacts the history. With constant splits and merges, this waits until the GC safe points
+     * have reached the start of the regions' own change indexes.
      */
     private void letThePastGo() {
       past.compact(oracle.revision());
@@ -320,7 +321,8 @@ class WatchSimulation {
     }
 
     /**
-     * Returns the event as the watcher must receive it. If the previous version may be removed already, it is omitted.
+     * Returns the event as the watcher must receive it. If the previous version may be removed
+     * already, it is omitted.
      */
     private Seen asDelivered(Seen one, SimWatcher watcher) {
       return watcher.previous && one.revision() > cluster.compacted
@@ -328,7 +330,10 @@ class WatchSimulation {
           : new Seen(one.revision(), one.sub(), one.key(), one.delete(), one.value(), Bytes.EMPTY);
     }
 
-    /** Checks that the change index and the versions contain the same changes, if the store's index is complete. */
+    /**
+     * Checks that the change index and the versions contain the same changes, if the store's index
+     * is complete.
+     */
     private static void changeIndexAgreesWithData(RegionStore region) {
       KeyRange range = region.descriptor().range();
       ChangeRevision gcSafePoint = ChangeRevision.endOf(Math.max(0, region.gcSafePoint() - 1));

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two replicas apply the same entries: one lists all tombstones, the other one has a small deletion budget. */
+/**
+ * Two replicas apply the same entries: one lists all tombstones, the other one has a small deletion
+ * budget.
+ */
 class BulkDeletionTest {
 
   private static final SharedStoreConfig NO_CACHE = new SharedStoreConfig(0);

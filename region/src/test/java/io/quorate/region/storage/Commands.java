@@ -15,15 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Returns random commands and queries over a few keys. The keys are short, long, or contain many bytes 00 or FF. */
+/**
+ * Returns random commands and queries over a few keys. The keys are short, long, or contain many
+ * bytes 00 or FF.
+ */
 public final class Commands {
   private final Random random;
   private final Bytes prefix;
   private final List<Bytes> keys;
 
-  /**
-   * @param prefix prefix of all keys
-   */
+  /** @param prefix prefix of all keys */
   public Commands(Random random, Bytes prefix) {
     this.random = random;
     this.prefix = prefix;

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A one-phase commit that is retried with its idempotency key is executed once, and returns the first response again.
+ * A one-phase commit that is retried with its idempotency key is executed once, and returns the
+ * first response again.
  */
 final class ConcurrentIdempotentWriteTest {
   private static final Bytes A = Bytes.utf8("a");

@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Copies another cluster while it changes: pages of its current keys, and all changes in order, with repeated requests.
- * From the revision of the last page on, the copy has the same keys and the same history.
+ * Copies another cluster while it changes: pages of its current keys, and all changes in order,
+ * with repeated requests. From the revision of the last page on, the copy has the same keys and the
+ * same history.
  */
 final class CopiedChangesProperties {
   private static final int KEYS = 8;

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Model of etcd's data, as simple as possible: lists of all versions ever written. The real implementation is compared
- * with it.
+ * Model of etcd's data, as simple as possible: lists of all versions ever written. The real
+ * implementation is compared with it.
  */
 final class EtcdModel {
   private final RegionDescriptor descriptor;

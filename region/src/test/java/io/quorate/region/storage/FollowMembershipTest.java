@@ -17,7 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The descriptor follows the log's membership. The epoch increases once per change, and never decreases. */
+/**
+ * The descriptor follows the log's membership. The epoch increases once per change, and never
+ * decreases.
+ */
 class FollowMembershipTest {
   private static final ReplicaId FIRST = new ReplicaId(1, 7);
   private static final ReplicaId SECOND = new ReplicaId(2, 20);

@@ -50,9 +50,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /**
- * Old versions are removed in steps of any size, while regions are written, split, replaced by snapshots and restarted.
- * Readable versions must stay as in a simple model, reads below the GC safe point must be refused, and in the end no
- * unreadable version may be left.
+ * Old versions are removed in steps of any size, while regions are written, split, replaced by
+ * snapshots and restarted. Readable versions must stay as in a simple model, reads below the GC
+ * safe point must be refused, and in the end no unreadable version may be left.
  */
 final class GcProperties {
   private static final MvccReader.Bounds BOUNDS = new MvccReader.Bounds(1 << 20, true);
@@ -181,7 +181,10 @@ final class GcProperties {
       assertThat(part.region.gcSafePoint()).isEqualTo(part.model.gcSafePoint());
     }
 
-    /** Runs a step of the pass in progress, or of a new one. Returns whether there was something to do. */
+    /**
+     * Runs a step of the pass in progress, or of a new one. Returns whether there was something to
+     * do.
+     */
     boolean clean(Part part, int records) {
       if (part.pass.isEmpty()) {
         part.pass = part.region.clean();
@@ -229,7 +232,10 @@ final class GcProperties {
       part.model = part.model.split(part.region.descriptor());
     }
 
-    /** Merges a region with its right neighbour by the log entries of a merge. Both may have a pass in progress. */
+    /**
+     * Merges a region with its right neighbour by the log entries of a merge. Both may have a pass
+     * in progress.
+     */
     void join(Part left) {
       Optional<Part> neighbour = parts.stream()
           .filter(other -> other
@@ -292,8 +298,8 @@ final class GcProperties {
     }
 
     /**
-     * Deletes the GC checkpoint, as in a store of an older build: then neither the progress nor the start of the change
-     * index is known.
+     * Deletes the GC checkpoint, as in a store of an older build: then neither the progress nor the
+     * start of the change index is known.
      */
     void forgetRecord(Part part) throws Exception {
       store
@@ -402,7 +408,10 @@ final class GcProperties {
       return revisions;
     }
 
-    /** Raises all GC safe points to the maximum, removes all old versions, and checks that nothing else is left. */
+    /**
+     * Raises all GC safe points to the maximum, removes all old versions, and checks that nothing
+     * else is left.
+     */
     void settle() {
       for (Part part : parts) {
         if (part.model.lastRevision() == 0) {
@@ -518,8 +527,8 @@ final class GcProperties {
   }
 
   /**
-   * The GC checkpoint in a snapshot describes the moment when it was pinned. The change index in it must match, however
-   * much was removed before it was written.
+   * The GC checkpoint in a snapshot describes the moment when it was pinned. The change index in it
+   * must match, however much was removed before it was written.
    */
   @Test
   void snapshotPinnedBeforeGcContainsItsChangeIndex() throws Exception {

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /**
- * A leader reads hints of any age, and applies its entries without them. A follower with another layout uses them, in batches of
- * any size. Both must have the same outcomes and versions.
+ * A leader reads hints of any age, and applies its entries without them. A follower with another
+ * layout uses them, in batches of any size. Both must have the same outcomes and versions.
  */
 final class HintProperties {
   private static final RegionId ID = new RegionId(1);

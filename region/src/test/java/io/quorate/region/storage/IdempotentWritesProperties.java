@@ -40,10 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
 /**
- * Clients send writes with idempotency keys and retry those with an unknown outcome. Attempts arrive late, twice and in
- * any order. Three replicas apply the same log: one never restarts, one restarts before every entry, and one is
- * sometimes replaced by a snapshot. The region is split and merged, its GC safe point rises, and old versions are
- * removed. Each store changes its layout at a time of its own. Every replica must return the outcomes of a model that remembers everything, and hold the same data.
+ * Clients send writes with idempotency keys and retry those with an unknown outcome. Attempts
+ * arrive late, twice and in any order. Three replicas apply the same log: one never restarts, one
+ * restarts before every entry, and one is sometimes replaced by a snapshot. The region is split and
+ * merged, its GC safe point rises, and old versions are removed. Each store changes its layout at a
+ * time of its own. Every replica must return the outcomes of a model that remembers everything, and
+ * hold the same data.
  */
 final class IdempotentWritesProperties {
   private static final RegionId REGION = new RegionId(7);

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applies times to live, updates, appends and blind writes to a real store, through the log's encoding. */
+/**
+ * Applies times to live, updates, appends and blind writes to a real store, through the log's
+ * encoding.
+ */
 final class KeyOperationsTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final Bytes LOG = Bytes.utf8("log/");

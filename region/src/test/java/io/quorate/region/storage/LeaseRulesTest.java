@@ -33,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
-/** Commands about leases that arrive too late, or find no memory. Each test has a lease of its own. */
+/**
+ * Commands about leases that arrive too late, or find no memory. Each test has a lease of its own.
+ */
 class LeaseRulesTest {
   private static final long TERM = 5;
 

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
-/** Locks and transaction records on a real disk, through restarts, splits, merges and snapshots of their region. */
+/**
+ * Locks and transaction records on a real disk, through restarts, splits, merges and snapshots of
+ * their region.
+ */
 final class LocksOnDiskTest {
   private static final TxnId TXN = new TxnId(1, 2);
   private static final Bytes A = Bytes.utf8("a");

@@ -40,7 +40,9 @@ final class NewestCacheTest {
     return Bytes.wrap(value);
   }
 
-  /** A cached version is always the newest one, whatever was written, omitted or filled in before. */
+  /**
+   * A cached version is always the newest one, whatever was written, omitted or filled in before.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void knowsTheNewestOrNothing(long seed) {
@@ -104,8 +106,8 @@ final class NewestCacheTest {
   }
 
   /**
-   * One writer and many readers use a cache that is too small for all keys. After a write has completed, no reader gets
-   * an older version.
+   * One writer and many readers use a cache that is too small for all keys. After a write has
+   * completed, no reader gets an older version.
    */
   @Test
   void readsNeverMissACompletedWrite() throws Exception {

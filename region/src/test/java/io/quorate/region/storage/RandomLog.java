@@ -42,8 +42,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Draws commands of every kind for one region, including duplicates and many that are refused. It keeps only the promises of
- * PD and of a transaction's coordinator: revisions are unique, and a transaction commits at one revision.
+ * Draws commands of every kind for one region, including duplicates and many that are refused. It
+ * keeps only the promises of PD and of a transaction's coordinator: revisions are unique, and a
+ * transaction commits at one revision.
  */
 final class RandomLog {
   private static final Bytes PREFIX = Bytes.utf8("k/");
@@ -97,7 +98,10 @@ final class RandomLog {
     return sent.get(sent.size() - 1);
   }
 
-  /** Repeats an idempotency key: mostly as the SDK does, but also without the flag, or for another command. */
+  /**
+   * Repeats an idempotency key: mostly as the SDK does, but also without the flag, or for another
+   * command.
+   */
   private LoggedCommand duplicate() {
     LoggedCommand first = sent.get(sent.size() - 1 - random.nextInt(Math.min(20, sent.size())));
     IdempotencyKey key = first.idempotencyKey();

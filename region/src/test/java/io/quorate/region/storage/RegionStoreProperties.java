@@ -30,7 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares random commands with a simple model: their outcomes, all past revisions, restarts, and batches of all sizes.
+ * Compares random commands with a simple model: their outcomes, all past revisions, restarts, and
+ * batches of all sizes.
  */
 final class RegionStoreProperties {
   private static final MvccReader.Bounds BOUNDS = new MvccReader.Bounds(1 << 20, true);

@@ -214,8 +214,8 @@ final class RegionStoreTest {
   }
 
   /**
-   * Found by soak-watch with seed 2101: a replica stopped because a watch read the change index after the write, but
-   * before the cache was updated.
+   * Found by soak-watch with seed 2101: a replica stopped because a watch read the change index
+   * after the write, but before the cache was updated.
    */
   @Test
   void recordedEntryIsFoundBeforeItIsCached() {

@@ -55,8 +55,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /**
- * Apply is a function of the log. A reference replica applies each entry alone, without a budget, hints or garbage collection.
- * Others differ from it in everything local, and must have the same outcomes and records.
+ * Apply is a function of the log. A reference replica applies each entry alone, without a budget,
+ * hints or garbage collection. Others differ from it in everything local, and must have the same
+ * outcomes and records.
  */
 final class ReplayProperties {
   private static final RegionId ID = new RegionId(1);

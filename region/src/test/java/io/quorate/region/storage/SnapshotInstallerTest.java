@@ -28,8 +28,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /**
- * Transfers a snapshot from one store to another. Both stores are real. The test interrupts the installation after each
- * step, reopens the store, runs the recovery of a start, and installs the snapshot again.
+ * Transfers a snapshot from one store to another. Both stores are real. The test interrupts the
+ * installation after each step, reopens the store, runs the recovery of a start, and installs the
+ * snapshot again.
  */
 class SnapshotInstallerTest {
   private static final RegionId REGION = new RegionId(7);

@@ -31,7 +31,9 @@ class StagedWriteTest {
   private static final int KEYS = 60;
   private static final long BUDGET = 1_000;
 
-  /** The first command is lost or repeated if the write is not atomic, and the last one is deleted. */
+  /**
+   * The first command is lost or repeated if the write is not atomic, and the last one is deleted.
+   */
   private static final List<Command> DELETION = List.of(
       new Put(key(1), Bytes.utf8("before"), 0, false, false, false, 1_000),
       new DeleteRange(KeyRange.prefix(Bytes.utf8("k")), false),
@@ -92,7 +94,10 @@ class StagedWriteTest {
     }
   }
 
-  /** A watcher reads the change index while the keys of a committed transaction or of a restore are written. */
+  /**
+   * A watcher reads the change index while the keys of a committed transaction or of a restore are
+   * written.
+   */
   @Test
   void noPartShowsAChangeWithoutItsVersion() {
     Import many = new Import(IntStream.range(100, 200)

@@ -29,7 +29,10 @@ public final class TestStore implements AutoCloseable {
     IN_PLACE
   }
 
-  /** Limits with which the values of {@link Commands} are in heads, in {@code data} and in blob files. */
+  /**
+   * Limits with which the values of {@link Commands} are in heads, in {@code data} and in blob
+   * files.
+   */
   static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50, 1);
 
   private final Path directory;
@@ -77,13 +80,18 @@ public final class TestStore implements AutoCloseable {
     store = SharedStore.on(database, config);
   }
 
-  /** Discards all state in memory but keeps the database open. For a region this is equivalent to a restart. */
+  /**
+   * Discards all state in memory but keeps the database open. For a region this is equivalent to a
+   * restart.
+   */
   public void forget() {
     store.close();
     store = SharedStore.on(database, config);
   }
 
-  /** Opens the same data again, with a callback before each write. The caller must close the result. */
+  /**
+   * Opens the same data again, with a callback before each write. The caller must close the result.
+   */
   SharedStore observed(Consumer<WriteBatch> beforeWrite) {
     SharedStore observed = new SharedStore(
         database.db(), database::family, beforeWrite.andThen(database::write), config);

@@ -8,7 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Turns at a key are granted by age, one at a time unless all only read it. No request waits longer than its timeout.
+ * Turns at a key are granted by age, one at a time unless all only read it. No request waits longer
+ * than its timeout.
  */
 final class LockQueueTest {
   private static final Bytes A = Bytes.utf8("a");

@@ -53,7 +53,10 @@ class RangeIndexTest {
     }
   }
 
-  /** A tree without balance would overflow the stack, and one that is rebuilt for each lookup would need hours. */
+  /**
+   * A tree without balance would overflow the stack, and one that is rebuilt for each lookup would
+   * need hours.
+   */
   @Test
   void takesManyRangesInKeyOrderBetweenLookups() {
     for (int i = 0; i < 100_000; i++) {

@@ -55,7 +55,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** One hub over a real region. The test serves the watchers step by step, and checks what they receive and when. */
+/**
+ * One hub over a real region. The test serves the watchers step by step, and checks what they
+ * receive and when.
+ */
 class WatchHubTest {
   private static final WatchLimits SMALL = new WatchLimits(500, 1000, 2000, 400, 300, 4, 3, 10, 1);
 
@@ -498,9 +501,9 @@ class WatchHubTest {
   }
 
   /**
-   * Found by soak-watch with seed 2101: most watchers missed what a transaction wrote into a part of the region that
-   * was split off after the key was locked. They were served between the split and its notification, when no lock held
-   * them back any more.
+   * Found by soak-watch with seed 2101: most watchers missed what a transaction wrote into a part
+   * of the region that was split off after the key was locked. They were served between the split
+   * and its notification, when no lock held them back any more.
    */
   @Test
   void lockOnASplitOffRangeBlocksProgressUntilTheWatcherMoves() {

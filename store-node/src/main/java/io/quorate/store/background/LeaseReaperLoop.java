@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.NamespaceClients;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeasePeers;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.failure.ClosedException;
 import io.quorate.model.KeyRange;
@@ -29,9 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the revocation of leases whose owner regions this store leads. It deletes their keys in all regions that may
- * have some, then the owner region deletes the lease. A new leader of the owner region starts again, so every step is
- * idempotent. It reaches other regions through a client, which is opened on first use.
+ * Executes the revocation of leases whose owner regions this store leads. It deletes their keys in
+ * all regions that may have some, then the owner region deletes the lease. A new leader of the
+ * owner region starts again, so every step is idempotent. It reaches other regions through a
+ * client, which is opened on first use.
+ *
  * <p>Owner: {@code StoreNode}. Has its own thread. Wake-ups may come from any thread.
  */
 public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
@@ -114,22 +117,24 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     CompletableFuture<Long> deletion = engine.featureLevel() >= Protocol.CLOSED_LEASES
         ? peers.revoke(lease.id(), lease.grantRevision(), ranges, TIMEOUT)
         : peers.strip(lease.id(), lease.grantRevision(), ranges, TIMEOUT);
-    var unused = deletion.whenComplete((deleted, failure) -> thread.execute(() -> {
-      boolean full = running.size() == MAX_RUNNING;
-      running.remove(identity);
-      pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
-      if (failure == null) {
-        ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
-      } else {
-        LOG.info(
-            "deleting the keys of a lease is incomplete, retrying: lease={} cause={}",
-            Long.toHexString(lease.id()),
-            String.valueOf(failure.getMessage()));
-      }
-      if (full) {
-        scans.wake();
-      }
-    }));
+    Futures.onComplete(
+        deletion,
+        (deleted, failure) -> thread.execute(() -> {
+          boolean full = running.size() == MAX_RUNNING;
+          running.remove(identity);
+          pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
+          if (failure == null) {
+            ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
+          } else {
+            LOG.info(
+                "deleting the keys of a lease is incomplete, retrying: lease={} cause={}",
+                Long.toHexString(lease.id()),
+                String.valueOf(failure.getMessage()));
+          }
+          if (full) {
+            scans.wake();
+          }
+        }));
   }
 
   @Override
@@ -146,11 +151,9 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     try {
       KeyMapping keys = KeyMapping.of(range);
       UnaryOperator<KeyRange> stored = keys.appliesTo(range) ? keys::stored : same -> same;
-      var unused = clients()
-          .of(keys.namespace())
-          .leasePeers()
-          .register(lease, keys.visible(range), TIMEOUT)
-          .whenComplete((found, failure) -> {
+      Futures.onComplete(
+          clients().of(keys.namespace()).leasePeers().register(lease, keys.visible(range), TIMEOUT),
+          (found, failure) -> {
             if (failure == null) {
               done.complete(found.map(known -> new Registered(
                   known.grantRevision(), known.homeRevision(), stored.apply(known.range()))));

@@ -3,6 +3,7 @@ package io.quorate.store.background;
 import io.quorate.client.NamespaceClients;
 import io.quorate.client.txn.LockResolver;
 import io.quorate.client.txn.TransactionId;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.KeyMapping;
@@ -19,10 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves transactions over several regions whose coordinators have died. It finds locks older than their time to live
- * in regions that this store leads. Then it requests the state of their transactions from the primaries and resolves
- * all their locks, even if no request ever meets them. It decides only to roll back transactions whose yielding locks keep a writer waiting. Every step is idempotent, and several stores
- * may execute it. It reaches other regions through a client.
+ * Resolves transactions over several regions whose coordinators have died. It finds locks older
+ * than their time to live in regions that this store leads. Then it requests the state of their
+ * transactions from the primaries and resolves all their locks, even if no request ever meets them.
+ * It decides only to roll back transactions whose yielding locks keep a writer waiting. Every step
+ * is idempotent, and several stores may execute it. It reaches other regions through a client.
+ *
  * <p>Owner: {@code StoreNode}. Has its own thread.
  */
 public final class LockReaperLoop implements AutoCloseable {
@@ -50,9 +53,7 @@ public final class LockReaperLoop implements AutoCloseable {
 
   private final Map<TransactionId, Long> pausedUntil = new HashMap<>();
 
-  /**
-   * @param clients opens the clients on first use; their owner closes them after this loop
-   */
+  /** @param clients opens the clients on first use; their owner closes them after this loop */
   public LockReaperLoop(StoreEngine engine, Supplier<NamespaceClients> clients) {
     this.engine = engine;
     this.clients = clients;
@@ -85,10 +86,11 @@ public final class LockReaperLoop implements AutoCloseable {
     List<KeyRange> ranges = one.ranges().stream().map(keys::visible).toList();
     LockResolver resolver = clients.get().of(keys.namespace()).lockResolver();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    var unused = (preempt
+    Futures.onComplete(
+        (preempt
             ? resolver.preempt(visible, ranges, deadline)
-            : resolver.clear(visible, ranges, one.old(), deadline))
-        .whenComplete((cleared, failure) -> thread.execute(() -> {
+            : resolver.clear(visible, ranges, one.old(), deadline)),
+        (cleared, failure) -> thread.execute(() -> {
           running.remove(id);
           pausedUntil.put(id, System.nanoTime() + PAUSE.toNanos());
           if (failure != null) {

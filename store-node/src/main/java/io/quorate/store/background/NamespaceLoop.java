@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does a store's periodic work for namespaces: passes their GC safe points on, measures their regions, and empties the regions of
- * dropped ones. It keeps nothing on disk: after a crash the next leader of such a region finds what is left.
+ * Does a store's periodic work for namespaces: passes their GC safe points on, measures their
+ * regions, and empties the regions of dropped ones. It keeps nothing on disk: after a crash the
+ * next leader of such a region finds what is left.
  *
  * <p>Owner: {@code StoreNode}. Has its own thread, which starts with the first namespace or quota.
  */
@@ -46,7 +47,10 @@ public final class NamespaceLoop implements AutoCloseable {
   private static final int LEASES_AT_ONCE = 256;
   private static final int KEYS_ON_FULL_DISK = 16_384;
 
-  /** Time for the other stores to end the watches of a dropped namespace before its keys are deleted. */
+  /**
+   * Time for the other stores to end the watches of a dropped namespace before its keys are
+   * deleted.
+   */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final StoreEngine engine;
@@ -71,7 +75,7 @@ public final class NamespaceLoop implements AutoCloseable {
   /** Requests the namespaces if PD has reported another version. Thread-safe; never blocks. */
   public void onVersion(long version) {
     if (version != oracle.namespaces().version()) {
-      var unused = oracle.current();
+      Futures.ignore(oracle.current());
     }
     if (version > 0 && started.compareAndSet(false, true)) {
       thread.task("work for namespaces", this::tick).every(TICK).wake();
@@ -173,7 +177,10 @@ public final class NamespaceLoop implements AutoCloseable {
             .toArray(CompletableFuture<?>[]::new)));
   }
 
-  /** Deletes only the first keys if a disk had no room for more. Garbage collection follows, and makes room for the next ones. */
+  /**
+   * Deletes only the first keys if a disk had no room for more. Garbage collection follows, and
+   * makes room for the next ones.
+   */
   private static CompletableFuture<DeleteResult> deleteFewer(
       QuorateClient client, KeyRange range, int keys, Throwable failure) {
     if (keys == 0

@@ -17,11 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Measures the live and the old versions of regions by scans, within the store's budget for background work. File sizes would not do for a
- * quota: small regions are seldom rewritten. One thread measures; any thread reads.
+ * Measures the live and the old versions of regions by scans, within the store's budget for
+ * background work. File sizes would not do for a quota: small regions are seldom rewritten. One
+ * thread measures; any thread reads.
  */
 final class RegionSizes {
-  /** Least age of a measurement before the next one of its region, as a multiple of its duration. */
+  /**
+   * Least age of a measurement before the next one of its region, as a multiple of its duration.
+   */
   private static final int AGE_FACTOR = 10;
 
   /** The same for a region that cannot have changed the alarm. */
@@ -50,7 +53,10 @@ final class RegionSizes {
 
   private final Map<RegionId, Measured> measured = new ConcurrentHashMap<>();
 
-  /** Measures those of the regions that are due, the one that has waited longest first, and forgets all others. Blocks. */
+  /**
+   * Measures those of the regions that are due, the one that has waited longest first, and forgets
+   * all others. Blocks.
+   */
   void update(List<RegionHost> regions, NamespaceTable table) {
     measured
         .keySet()

@@ -43,8 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits regions that this store leads when they are too large or too hot, own too many leases, or by PD's command. Splits one region at a
- * time, since it scans the data to find the keys.
+ * Splits regions that this store leads when they are too large or too hot, own too many leases, or
+ * by PD's command. Splits one region at a time, since it scans the data to find the keys.
+ *
  * <p>Owner: {@code StoreNode}. Has its own thread. Commands may come from any thread.
  */
 public final class SplitLoop implements AutoCloseable {
@@ -58,14 +59,20 @@ public final class SplitLoop implements AutoCloseable {
   /** Reason of the only splits that may cross the boundary of a namespace. */
   private static final String NAMESPACE = "new namespace";
 
-  /** Maximum number of split commands that wait for the thread. Further ones are dropped, and PD repeats them. */
+  /**
+   * Maximum number of split commands that wait for the thread. Further ones are dropped, and PD
+   * repeats them.
+   */
   private static final int MAX_ORDERED = 256;
 
   private final SplitConfig config;
   private final StoreEngine engine;
   private final PlacementClient placement;
   private final TaskScheduler thread;
-  /** Regions with a waiting split command. PD repeats a command long before the scan of a region ends. */
+  /**
+   * Regions with a waiting split command. PD repeats a command long before the scan of a region
+   * ends.
+   */
   private final Set<RegionId> ordered = ConcurrentHashMap.newKeySet();
 
   /** Regions that were split off to spread load and are not reported to PD yet. */
@@ -141,7 +148,10 @@ public final class SplitLoop implements AutoCloseable {
     }
   }
 
-  /** Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether it did. */
+  /**
+   * Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether
+   * it did.
+   */
   private boolean splitByLeases(RegionHost region, RegionEpoch epoch) {
     int count = region.leases().count();
     Bytes prefix = NamespaceKeys.prefix(NamespaceKeys.of(region.descriptor().range()));
@@ -155,7 +165,10 @@ public final class SplitLoop implements AutoCloseable {
             .isPresent();
   }
 
-  /** Returns the mean number of replicas on the live stores that have any; empty if PD does not respond. */
+  /**
+   * Returns the mean number of replicas on the live stores that have any; empty if PD does not
+   * respond.
+   */
   private Optional<Double> replicasPerStore() {
     if (config.limits().maxBytes() == config.limits().bytes()) {
       return Optional.of(0.0);

@@ -1,4 +1,7 @@
-/** Periodic work for the regions that the store leads: splits, expiry of leases, and resolution of old locks. */
+/**
+ * Periodic work for the regions that the store leads: splits, expiry of leases, and resolution of
+ * old locks.
+ */
 @Internal
 @NullMarked
 package io.quorate.store.background;

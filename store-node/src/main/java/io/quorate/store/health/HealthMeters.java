@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Registers the metrics of a store's health, and those of etcd's gauges that have the same meaning here. Stateless. */
+/**
+ * Registers the metrics of a store's health, and those of etcd's gauges that have the same meaning
+ * here. Stateless.
+ */
 public final class HealthMeters {
   private static final Duration PLACEMENT_LOST = Duration.ofSeconds(10);
 
@@ -56,7 +59,10 @@ public final class HealthMeters {
         .register(registry);
   }
 
-  /** etcd's usual alert divides the size by the quota. So with a quota, the sizes are those that it limits. */
+  /**
+   * etcd's usual alert divides the size by the quota. So with a quota, the sizes are those that it
+   * limits.
+   */
   private static void bindSizes(
       MeterRegistry registry, HeartbeatLoop heartbeats, StoreSpace space, Readiness readiness) {
     Supplier<Optional<Long>> limited = () -> readiness

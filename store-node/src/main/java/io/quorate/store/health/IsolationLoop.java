@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreId;
@@ -28,8 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leaderships when PD responds to other stores but not to this one. It contacts the other stores only while
- * PD does not respond. Meanwhile it also keeps the leases of this store from expiring.
+ * Transfers leaderships when PD responds to other stores but not to this one. It contacts the other
+ * stores only while PD does not respond. Meanwhile it also keeps the leases of this store from
+ * expiring.
+ *
  * <p>Owner: {@code StoreNode}. Has its own thread, which waits for the responses.
  */
 public final class IsolationLoop implements AutoCloseable {
@@ -116,19 +119,19 @@ public final class IsolationLoop implements AutoCloseable {
         region.descriptor().id(),
         to.store(),
         silence.toMillis());
-    var unused = region.transferLeadership(to).exceptionally(failure -> {
+    Futures.ignore(region.transferLeadership(to).exceptionally(failure -> {
       LOG.info(
           "leadership transfer failed: region={} to_store={} cause={}",
           region.descriptor().id(),
           to.store(),
           failure.getMessage());
       return null;
-    });
+    }));
   }
 
   /**
-   * Returns the responses that arrived in time. A store of an older version refuses this request and counts as not
-   * responding.
+   * Returns the responses that arrived in time. A store of an older version refuses this request
+   * and counts as not responding.
    */
   private Map<StoreId, Duration> probePeers(Set<StoreId> stores) {
     Map<StoreId, Duration> responses = new ConcurrentHashMap<>();

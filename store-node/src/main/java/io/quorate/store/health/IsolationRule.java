@@ -11,9 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether a store without responses from PD transfers a leadership, and to which replica. Pure.
- * <p>A leader that cannot reach PD gets no revisions, so its region cannot write. Only a store to which PD responded
- * recently can take over. If PD is down for all stores, no store qualifies and all leaderships stay.
+ * Decides whether a store without responses from PD transfers a leadership, and to which replica.
+ * Pure.
+ *
+ * <p>A leader that cannot reach PD gets no revisions, so its region cannot write. Only a store to
+ * which PD responded recently can take over. If PD is down for all stores, no store qualifies and
+ * all leaderships stay.
  *
  * @param isolatedAfter time without a response from PD after which a store counts as isolated
  */
@@ -21,7 +24,10 @@ record IsolationRule(Duration isolatedAfter) {
   private static final int CONNECTED_DIVISOR = 2;
   private static final int HEARTBEATS_MIN = 4;
 
-  /** Returns the rule for a store with this heartbeat interval. At least four heartbeats must have no response. */
+  /**
+   * Returns the rule for a store with this heartbeat interval. At least four heartbeats must have
+   * no response.
+   */
   static IsolationRule of(Duration responseTimeout, Duration heartbeatInterval) {
     Duration least = heartbeatInterval.multipliedBy(HEARTBEATS_MIN);
     return new IsolationRule(responseTimeout.compareTo(least) < 0 ? least : responseTimeout);

@@ -1,5 +1,6 @@
 package io.quorate.store.health;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.StoreId;
@@ -16,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the store's leaderships to other replicas before it stops. So no region has to wait for an election
- * timeout.
+ * Transfers the store's leaderships to other replicas before it stops. So no region has to wait for
+ * an election timeout.
+ *
  * <p>Owner and thread: the close of {@code StoreNode}.
  */
 public final class LeadershipHandoverLoop {
@@ -35,8 +37,8 @@ public final class LeadershipHandoverLoop {
   }
 
   /**
-   * Returns when every region led here has another leader, or after the timeout. Also returns when one attempt
-   * transfers no leadership, since the other stores may be stopping, too.
+   * Returns when every region led here has another leader, or after the timeout. Also returns when
+   * one attempt transfers no leadership, since the other stores may be stopping, too.
    */
   public void run(Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -86,14 +88,14 @@ public final class LeadershipHandoverLoop {
 
   private void request(RegionHost region, int turn) {
     target(region, turn).ifPresent(peer -> {
-      var unused = region.transferLeadership(peer).exceptionally(failure -> {
+      Futures.ignore(region.transferLeadership(peer).exceptionally(failure -> {
         LOG.debug(
             "leadership transfer failed: region={} to={} cause={}",
             region.descriptor().id(),
             peer,
             failure.getMessage());
         return null;
-      });
+      }));
     });
   }
 

@@ -11,9 +11,7 @@ import java.util.function.Supplier;
 public final class PeerStatusService extends PeerStatusGrpc.PeerStatusImplBase {
   private final Supplier<Duration> placementSilence;
 
-  /**
-   * @param placementSilence returns the time since PD last responded to a heartbeat
-   */
+  /** @param placementSilence returns the time since PD last responded to a heartbeat */
   public PeerStatusService(Supplier<Duration> placementSilence) {
     this.placementSilence = placementSilence;
   }

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Collects the health of a store from its parts and from PD's heartbeat responses. Owner: {@code StoreNode}. Thread-safe. */
+/**
+ * Collects the health of a store from its parts and from PD's heartbeat responses. Owner:
+ * {@code StoreNode}. Thread-safe.
+ */
 public final class Readiness {
   private static final String UNKNOWN = "the placement driver has not evaluated this store yet";
 

@@ -8,9 +8,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Tracks whether a store can continue. Receives fatal failures of its disk or its cluster membership, and reports
- * regions that have stopped.
- * <p>Owner: {@code StoreNode}. Thread-safe. A disk failure is reported on the thread that detected it.
+ * Tracks whether a store can continue. Receives fatal failures of its disk or its cluster
+ * membership, and reports regions that have stopped.
+ *
+ * <p>Owner: {@code StoreNode}. Thread-safe. A disk failure is reported on the thread that detected
+ * it.
  */
 public final class StoreHealth {
   /** Maximum number of regions that are named. The others are only counted. */
@@ -20,7 +22,8 @@ public final class StoreHealth {
   private final Supplier<Map<RegionId, String>> stopped;
 
   /**
-   * @param stopped returns the regions on this store that have stopped permanently, with the reasons
+   * @param stopped returns the regions on this store that have stopped permanently, with the
+   *     reasons
    */
   public StoreHealth(RaftDatabase database, Supplier<Map<RegionId, String>> stopped) {
     this.stopped = stopped;
@@ -33,8 +36,8 @@ public final class StoreHealth {
   }
 
   /**
-   * Returns a future that completes with the reason when the disk has failed or the store no longer belongs to its
-   * cluster.
+   * Returns a future that completes with the reason when the disk has failed or the store no longer
+   * belongs to its cluster.
    */
   public CompletableFuture<String> failure() {
     return failure.copy();

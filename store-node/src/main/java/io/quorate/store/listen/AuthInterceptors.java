@@ -21,7 +21,10 @@ public final class AuthInterceptors {
 
   private AuthInterceptors() {}
 
-  /** Returns the interceptors of a client port. They authenticate the caller; the services check its permissions. */
+  /**
+   * Returns the interceptors of a client port. They authenticate the caller; the services check its
+   * permissions.
+   */
   static List<ServerInterceptor> ofClients(Optional<ClusterKey> key, Optional<ListenerTls> tls) {
     boolean certificates = tls.map(ListenerTls::namesUsers).orElse(false);
     return key.map(known -> List.of(Callers.proving(known, certificates))).orElse(List.of());

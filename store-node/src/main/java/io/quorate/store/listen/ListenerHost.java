@@ -41,13 +41,19 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One listening port of a store. It is bound before the store joins, so that its address can be registered. Its
- * services are added later; until then calls fail with UNAVAILABLE and are retried by their callers.
- * <p>Owner: {@code StoreNode}. Calls run on the transport's event loops (direct executor), so services must not block.
+ * One listening port of a store. It is bound before the store joins, so that its address can be
+ * registered. Its services are added later; until then calls fail with UNAVAILABLE and are retried
+ * by their callers.
+ *
+ * <p>Owner: {@code StoreNode}. Calls run on the transport's event loops (direct executor), so
+ * services must not block.
  */
 public final class ListenerHost implements AutoCloseable {
   private static final int FLOW_CONTROL_BYTES = 8 << 20;
-  /** Half of the shortest interval of a client, since network delays can bring probes closer together. */
+  /**
+   * Half of the shortest interval of a client, since network delays can bring probes closer
+   * together.
+   */
   private static final long KEEP_ALIVE_PERMITTED_MILLIS = 500;
 
   private final LateServices services = new LateServices();
@@ -61,7 +67,8 @@ public final class ListenerHost implements AutoCloseable {
    * What all addresses of a port have in common.
    *
    * @param option name of the option that sets the address, for the error message
-   * @param keepAlive when to close the connection of a client that does not respond, which ends its streams
+   * @param keepAlive when to close the connection of a client that does not respond, which ends its
+   *     streams
    * @param tracer called for every stream
    * @param gates interceptors of each call, in this order
    */
@@ -97,7 +104,8 @@ public final class ListenerHost implements AutoCloseable {
   }
 
   /**
-   * Binds a port for clients, which also serves plain HTTP. It accepts no calls until {@code http} is served.
+   * Binds a port for clients, which also serves plain HTTP. It accepts no calls until {@code http}
+   * is served.
    *
    * @param threads sets the event loops
    */
@@ -131,7 +139,10 @@ public final class ListenerHost implements AutoCloseable {
     return true;
   }
 
-  /** Binds another port for clients, on the hosts of this one. Where a host has addresses with and without TLS, it has TLS. */
+  /**
+   * Binds another port for clients, on the hosts of this one. Where a host has addresses with and
+   * without TLS, it has TLS.
+   */
   ListenerHost bindBeside(int number, LateHttp http) {
     Map<HostPort, ListenAddress> hosts = new LinkedHashMap<>();
     for (ListenAddress each : addresses) {
@@ -168,7 +179,10 @@ public final class ListenerHost implements AutoCloseable {
     return this;
   }
 
-  /** HTTP/1.1 never completes gRPC's handshake. The port has its own timeouts for silent connections. */
+  /**
+   * HTTP/1.1 never completes gRPC's handshake. The port has its own timeouts for silent
+   * connections.
+   */
   private static NettyServerBuilder withHttp(HostPort address, ServerCredentials credentials) {
     return NettyServerBuilder.forAddress(address.toSocketAddress(), credentials)
         .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
@@ -247,7 +261,8 @@ public final class ListenerHost implements AutoCloseable {
   }
 
   /**
-   * Registry of services that are added later. Until then every call fails with a message that says so. Thread-safe.
+   * Registry of services that are added later. Until then every call fails with a message that says
+   * so. Thread-safe.
    */
   private static final class LateServices extends HandlerRegistry {
     private static final Status NOT_YET = Status.UNAVAILABLE.withDescription(

@@ -15,8 +15,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics on the port of one namespace: its own calls and sizes, under etcd's names. A size that is not known is NaN.
- * Thread-safe.
+ * The metrics on the port of one namespace: its own calls and sizes, under etcd's names. A size
+ * that is not known is NaN. Thread-safe.
  */
 final class NamespaceMetrics {
   /** Scrapes within this time share one request to PD, since they need no login. */

@@ -1,5 +1,6 @@
 package io.quorate.store.listen;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.gateway.EtcdGateway;
 import io.quorate.gateway.http.LateHttp;
@@ -15,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a process listening on the ports of the namespaces, and frees what its gateway holds for dropped ones. Of several
- * processes with the same address, the first one gets a port, and another one takes over when that stops. Has its own thread.
+ * Keeps a process listening on the ports of the namespaces, and frees what its gateway holds for
+ * dropped ones. Of several processes with the same address, the first one gets a port, and another
+ * one takes over when that stops. Has its own thread.
  */
 public final class NamespacePorts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NamespacePorts.class);
@@ -52,7 +54,10 @@ public final class NamespacePorts implements AutoCloseable {
     update.every(PERIOD);
   }
 
-  /** Requests the namespaces every second and reports the client port, for a process without heartbeats. */
+  /**
+   * Requests the namespaces every second and reports the client port, for a process without
+   * heartbeats.
+   */
   public void poll() {
     gateway.client().placement().oracle().reportGatewayPort(clients.port());
     thread.task("request for the namespaces", this::refresh).every(PERIOD).wake();
@@ -67,15 +72,10 @@ public final class NamespacePorts implements AutoCloseable {
 
   private void refresh() {
     if (refreshing.compareAndSet(false, true)) {
-      var unused = gateway
-          .client()
-          .placement()
-          .oracle()
-          .current()
-          .whenComplete((state, failure) -> {
-            refreshing.set(false);
-            update.wake();
-          });
+      Futures.onComplete(gateway.client().placement().oracle().current(), (state, failure) -> {
+        refreshing.set(false);
+        update.wake();
+      });
     }
   }
 

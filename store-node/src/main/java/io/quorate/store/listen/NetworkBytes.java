@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**
- * Counts the messages and the bytes on the wire for the streams of one listening port. Owner: the port's {@link ListenerHost}. Runs on
- * the transport's threads.
+ * Counts the messages and the bytes on the wire for the streams of one listening port. Owner: the
+ * port's {@link ListenerHost}. Runs on the transport's threads.
  */
 public final class NetworkBytes extends ServerStreamTracer.Factory {
   private final Counter in;

@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods that a port serves for the placement driver of its process. They check their callers themselves. Thread-safe. */
+/**
+ * The methods that a port serves for the placement driver of its process. They check their callers
+ * themselves. Thread-safe.
+ */
 public final class PlacementMethods extends HandlerRegistry {
   private static final Status NOT_RUNNING = Status.UNAVAILABLE.withDescription(
       "the receiver of these Raft messages does not run in this process; retry");
@@ -32,7 +35,10 @@ public final class PlacementMethods extends HandlerRegistry {
     return methods.get(name);
   }
 
-  /** Returns the method of the store or of PD. Both have a Raft transport: there a header of the call decides. */
+  /**
+   * Returns the method of the store or of PD. Both have a Raft transport: there a header of the
+   * call decides.
+   */
   @Nullable
   ServerMethodDefinition<?, ?> select(String name, @Nullable ServerMethodDefinition<?, ?> ofStore) {
     ServerMethodDefinition<?, ?> ofPlacement = methods.get(name);

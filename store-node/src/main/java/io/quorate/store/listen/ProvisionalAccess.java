@@ -12,8 +12,9 @@ import io.quorate.auth.ProvisionalKey;
 import io.quorate.gateway.http.ClientConnection;
 
 /**
- * Lets a peer port treat every caller as a cluster process while its {@link ProvisionalKey} is unconfirmed, as a
- * port without a key does. Once the key is confirmed, such a caller loses its connection at its next message. Thread-safe.
+ * Lets a peer port treat every caller as a cluster process while its {@link ProvisionalKey} is
+ * unconfirmed, as a port without a key does. Once the key is confirmed, such a caller loses its
+ * connection at its next message. Thread-safe.
  */
 public record ProvisionalAccess(ClusterKey key) implements ServerInterceptor {
   @Override

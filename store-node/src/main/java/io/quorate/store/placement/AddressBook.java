@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Addresses and incarnations of the other stores, as last received from PD. Owner: {@code StoreNode}. Thread-safe. */
+/**
+ * Addresses and incarnations of the other stores, as last received from PD. Owner:
+ * {@code StoreNode}. Thread-safe.
+ */
 public final class AddressBook implements PeerAddresses {
   private final Map<Long, String> peerAddresses = new ConcurrentHashMap<>();
   private final Map<Long, String> clientAddresses = new ConcurrentHashMap<>();

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this machine's clock with PD's and logs a difference. Data does not depend on clocks, but certificates and
- * user tokens do. Owned by the heartbeats. Not thread-safe.
+ * Compares this machine's clock with PD's and logs a difference. Data does not depend on clocks,
+ * but certificates and user tokens do. Owned by the heartbeats. Not thread-safe.
  */
 final class ClockComparison {
   private static final Logger LOG = LoggerFactory.getLogger(ClockComparison.class);
@@ -51,7 +51,10 @@ final class ClockComparison {
     }
   }
 
-  /** Returns the last logged difference: how far this machine's clock is ahead. Zero if the clocks agree. */
+  /**
+   * Returns the last logged difference: how far this machine's clock is ahead. Zero if the clocks
+   * agree.
+   */
   Duration reported() {
     return reported;
   }

@@ -10,7 +10,9 @@ import java.util.function.Consumer;
 public record CommitLatency(MeterRegistry metrics) implements Consumer<StoreStats.Builder> {
   private static final String PROPOSE = "quorate.raft.propose";
 
-  /** Adds number and duration of all proposals so far; PD computes the mean of any time from them. */
+  /**
+   * Adds number and duration of all proposals so far; PD computes the mean of any time from them.
+   */
   @Override
   public void accept(StoreStats.Builder stats) {
     Timer timer = metrics.find(PROPOSE).timer();

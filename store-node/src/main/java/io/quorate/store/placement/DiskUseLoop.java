@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Does the disk I/O that goes with heartbeats: measures the database, and begins with new formats when the cluster allows them.
- * The heartbeats must continue while the disk hangs, since they report the stall.
+ * Does the disk I/O that goes with heartbeats: measures the database, and begins with new formats
+ * when the cluster allows them. The heartbeats must continue while the disk hangs, since they
+ * report the stall.
+ *
  * <p>Owner: {@link HeartbeatLoop}. Has its own thread. Thread-safe.
  */
 final class DiskUseLoop implements AutoCloseable {

@@ -39,7 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the store's heartbeats to PD: changed regions immediately, the others slowly. Passes PD's responses on.
+ * Sends the store's heartbeats to PD: changed regions immediately, the others slowly. Passes PD's
+ * responses on.
+ *
  * <p>Owner: {@code StoreNode}. Has its own thread, to which calls from other threads are passed.
  */
 public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
@@ -69,7 +71,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private volatile long respondedNanos = System.nanoTime();
 
   /**
-   * Maximum number of removed regions, and of corrupt replicas, in one heartbeat. Later heartbeats contain the rest.
+   * Maximum number of removed regions, and of corrupt replicas, in one heartbeat. Later heartbeats
+   * contain the rest.
    */
   private static final int REGIONS_PER_HEARTBEAT = 256;
 
@@ -94,7 +97,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   /**
    * @param latencies adds the latencies of proposals and requests
    * @param onResponse receives each response without error; must not block
-   * @param onAuthFailure receives PD's message when it does not accept this store's authentication; must not block
+   * @param onAuthFailure receives PD's message when it does not accept this store's authentication;
+   *     must not block
    */
   public HeartbeatLoop(
       StoreConfig config,
@@ -153,7 +157,9 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     return disk.use();
   }
 
-  /** Tells PD that the store is about to stop, so that it receives no more leaderships. Thread-safe. */
+  /**
+   * Tells PD that the store is about to stop, so that it receives no more leaderships. Thread-safe.
+   */
   public void stopping() {
     stopping = true;
     wake();
@@ -271,8 +277,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   /**
-   * Forgets what was reported of regions that this store no longer leads. Another leader may have reported newer
-   * values.
+   * Forgets what was reported of regions that this store no longer leads. Another leader may have
+   * reported newer values.
    */
   private void forgetAllBut(Set<RegionId> leading) {
     reported.keySet().retainAll(leading);
@@ -339,8 +345,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   /**
-   * Adds the regions that were split off since the last report of this store. If there was no report, adds those of the
-   * last split.
+   * Adds the regions that were split off since the last report of this store. If there was no
+   * report, adds those of the last split.
    */
   private void addSplitRegions(RegionHost region, RegionHeartbeat.Builder heartbeat) {
     long now = heartbeat.getRegion().getEpoch().getVersion();

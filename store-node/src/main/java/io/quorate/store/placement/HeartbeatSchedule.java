@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Selects the led regions for a heartbeat: changed ones immediately, the others at their slow interval.
+ * Selects the led regions for a heartbeat: changed ones immediately, the others at their slow
+ * interval.
+ *
  * <p>Owner and thread: {@link HeartbeatLoop}.
  */
 final class HeartbeatSchedule {

@@ -6,7 +6,9 @@ import java.lang.management.OperatingSystemMXBean;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 
-/** Measures how many processors of the machine, or of the container, were idle lately. Thread-safe. */
+/**
+ * Measures how many processors of the machine, or of the container, were idle lately. Thread-safe.
+ */
 public final class IdleProcessors {
   /** The system's load is a mean since the last look: shorter times say little. */
   private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(2);

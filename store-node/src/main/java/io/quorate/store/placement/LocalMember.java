@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 /**
  * What a store may read directly from the PD member of its server. Thread-safe, never blocks.
  *
- * @param witness reads the member's term, if it is a follower that can complete its leader's majority
+ * @param witness reads the member's term, if it is a follower that can complete its leader's
+ *     majority
  * @param unconfirmed see {@link Oracle#unconfirmed}
  */
 public record LocalMember(

@@ -1,6 +1,7 @@
 package io.quorate.store.placement;
 
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
@@ -23,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes PD's commands. A command that fails or does not fit into the queue is dropped. PD repeats it until the
- * heartbeats show that it is done.
+ * Executes PD's commands. A command that fails or does not fit into the queue is dropped. PD
+ * repeats it until the heartbeats show that it is done.
+ *
  * <p>Owner: {@code StoreNode}. Has its own thread, since commands write to disk.
  */
 public final class PlacementCommandLoop implements AutoCloseable {
@@ -40,9 +42,7 @@ public final class PlacementCommandLoop implements AutoCloseable {
   private final Runnable onDone;
   private final ThreadPoolExecutor executor;
 
-  /**
-   * @param onDone called after the commands of one heartbeat response are done
-   */
+  /** @param onDone called after the commands of one heartbeat response are done */
   public PlacementCommandLoop(
       StoreId self,
       StoreEngine engine,
@@ -107,8 +107,8 @@ public final class PlacementCommandLoop implements AutoCloseable {
   }
 
   /**
-   * PD notices a failed store only after seconds, and repeats its command meanwhile. Each attempt to transfer to such a store would
-   * stop the region for an election timeout.
+   * PD notices a failed store only after seconds, and repeats its command meanwhile. Each attempt
+   * to transfer to such a store would stop the region for an election timeout.
    */
   private void transfer(PlacementCommand.TransferLeader order) {
     Peer to = Wire.peer(order.getTo());
@@ -117,20 +117,20 @@ public final class PlacementCommandLoop implements AutoCloseable {
         .filter(region -> region.descriptor().epoch().equals(Wire.epoch(order.getEpoch())))
         .filter(region -> region.silenceOf(to.store()).compareTo(electionTimeout) < 0)
         .ifPresent(region -> {
-          var unused = region.transferLeadership(to).exceptionally(failure -> {
+          Futures.ignore(region.transferLeadership(to).exceptionally(failure -> {
             LOG.info(
                 "leadership transfer failed: region={} to={} cause={}",
                 order.getRegionId(),
                 to,
                 failure.getMessage());
             return null;
-          });
+          }));
         });
   }
 
   /**
-   * Changes one peer. Fails if this store does not lead the region or its epoch has changed. PD then plans again after
-   * the region's next heartbeat.
+   * Changes one peer. Fails if this store does not lead the region or its epoch has changed. PD
+   * then plans again after the region's next heartbeat.
    */
   private void change(PlacementCommand.ChangePeer order) {
     Peer peer = Wire.peer(order.getPeer());
@@ -143,9 +143,8 @@ public final class PlacementCommandLoop implements AutoCloseable {
             "the membership change is not supported by this version");
     };
     engine.region(new RegionId(order.getRegionId())).ifPresent(region -> {
-      var unused = region
-          .change(Wire.epoch(order.getEpoch()), kind, peer)
-          .whenComplete((changed, failure) -> {
+      Futures.onComplete(
+          region.change(Wire.epoch(order.getEpoch()), kind, peer), (changed, failure) -> {
             if (failure != null) {
               LOG.info(
                   "membership change failed: region={} change={} peer={} cause={}",
@@ -176,14 +175,14 @@ public final class PlacementCommandLoop implements AutoCloseable {
   }
 
   /**
-   * Starts a merge. Fails if this store does not lead the region or a merge is in progress. PD repeats the command
-   * while it is useful.
+   * Starts a merge. Fails if this store does not lead the region or a merge is in progress. PD
+   * repeats the command while it is useful.
    */
   private void merge(PlacementCommand.MergeRegions order) {
     RegionDescriptor right = Wire.region(order.getRight());
-    var unused = engine
-        .merge(new RegionId(order.getRegionId()), Wire.epoch(order.getEpoch()), right)
-        .whenComplete((begun, failure) -> {
+    Futures.onComplete(
+        engine.merge(new RegionId(order.getRegionId()), Wire.epoch(order.getEpoch()), right),
+        (begun, failure) -> {
           if (failure == null) {
             LOG.info("merge started: region={} right={}", order.getRegionId(), right);
           } else {
@@ -201,7 +200,7 @@ public final class PlacementCommandLoop implements AutoCloseable {
         .region(new RegionId(order.getRegionId()))
         .filter(RegionHost::leading)
         .ifPresent(region -> {
-          var unused = region.check(order.getRevision()).whenComplete((sum, failure) -> {
+          Futures.onComplete(region.check(order.getRevision()), (sum, failure) -> {
             if (failure == null) {
               LOG.info("consistency check started: region={} check={}", order.getRegionId(), sum);
             } else {

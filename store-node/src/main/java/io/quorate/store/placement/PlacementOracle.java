@@ -4,6 +4,7 @@ import io.quorate.client.placement.BarrierConflicts;
 import io.quorate.client.placement.HistoryClient;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.concurrent.Futures;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.ShowHistoryResponse;
@@ -22,8 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Gives the store's regions access to PD's revision oracle. All their requests share one stream, and outdated responses
- * are rejected.
+ * Gives the store's regions access to PD's revision oracle. All their requests share one stream,
+ * and outdated responses are rejected.
+ *
  * <p>Owner: {@code StoreNode}. Thread-safe. Futures complete on the placement client's loop.
  */
 public final class PlacementOracle implements Oracle {
@@ -32,9 +34,7 @@ public final class PlacementOracle implements Oracle {
   private final OracleMemory memory;
   private final LocalMember member;
 
-  /**
-   * @param highestRevision highest revision in the store's own data
-   */
+  /** @param highestRevision highest revision in the store's own data */
   public PlacementOracle(PlacementClient placement, long highestRevision, LocalMember member) {
     this.member = member;
     this.client = placement.oracle();
@@ -55,7 +55,7 @@ public final class PlacementOracle implements Oracle {
   public CompletableFuture<RevisionBatch> next(int count, List<String> traces) {
     long seen = memory.newest().revision();
     CompletableFuture<RevisionBatch> result = new CompletableFuture<>();
-    var unused = client.next(count, traces).whenComplete((block, failure) -> {
+    Futures.onComplete(client.next(count, traces), (block, failure) -> {
       if (block == null) {
         result.completeExceptionally(new OracleException(message(failure)));
         return;
@@ -76,7 +76,7 @@ public final class PlacementOracle implements Oracle {
   public CompletableFuture<OracleState> current(List<String> traces) {
     long seen = memory.newest().revision();
     CompletableFuture<OracleState> result = new CompletableFuture<>();
-    var unused = client.current(traces).whenComplete((response, failure) -> {
+    Futures.onComplete(client.current(traces), (response, failure) -> {
       if (response == null) {
         result.completeExceptionally(new OracleException(message(failure)));
         return;

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes PD's commands for regions that lost the majority of their replicas. Thread-safe, never blocks. */
+/**
+ * Executes PD's commands for regions that lost the majority of their replicas. Thread-safe, never
+ * blocks.
+ */
 public final class RecoveryOrders {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryOrders.class);
 
@@ -34,7 +37,8 @@ public final class RecoveryOrders {
    * Creates the executor of one store.
    *
    * @param onUnknown called when PD does not know this store
-   * @param onGivenUp receives PD's message if an operator has removed this store permanently; the store must stop then
+   * @param onGivenUp receives PD's message if an operator has removed this store permanently; the
+   *     store must stop then
    */
   public RecoveryOrders(StoreEngine engine, Runnable onUnknown, Consumer<String> onGivenUp) {
     this.recovery = new MajorityRecovery(engine);

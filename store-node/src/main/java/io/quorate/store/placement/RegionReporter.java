@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes region changes to the heartbeats. Regions start before the heartbeats exist. Thread-safe. */
+/**
+ * Passes region changes to the heartbeats. Regions start before the heartbeats exist. Thread-safe.
+ */
 public final class RegionReporter implements RegionListener {
   private static final Logger LOG = LoggerFactory.getLogger(RegionReporter.class);
 

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tracks which regions PD assumes on this store, to report those that were added or removed. So removed replicas
- * need no permanent list.
+ * Tracks which regions PD assumes on this store, to report those that were added or removed. So
+ * removed replicas need no permanent list.
+ *
  * <p>Owner and thread: {@link HeartbeatLoop}.
  */
 final class RemovedReplicaTracker {
@@ -27,8 +28,9 @@ final class RemovedReplicaTracker {
   }
 
   /**
-   * Returns the replicas that PD does not know yet, up to {@code max}, and records them as reported. PD can have only a known
-   * replica deleted, which is necessary if it misses its removal from the region.
+   * Returns the replicas that PD does not know yet, up to {@code max}, and records them as
+   * reported. PD can have only a known replica deleted, which is necessary if it misses its removal
+   * from the region.
    *
    * @param held replica ids by region
    */
@@ -50,7 +52,10 @@ final class RemovedReplicaTracker {
     reported.add(region);
   }
 
-  /** Returns the reported regions that were removed since, up to {@code max}. Later calls return the rest. */
+  /**
+   * Returns the reported regions that were removed since, up to {@code max}. Later calls return the
+   * rest.
+   */
   List<RegionId> next(Set<RegionId> held, int max) {
     List<RegionId> removed = new ArrayList<>();
     for (RegionId region : reported) {

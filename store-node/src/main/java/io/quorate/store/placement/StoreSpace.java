@@ -14,8 +14,8 @@ import io.quorate.region.serve.SpaceGate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which regions must refuse writes, by the free disk space of this store and PD's list of full stores. Owned by
- * {@code StoreNode} and closed before the engine. Thread-safe.
+ * Decides which regions must refuse writes, by the free disk space of this store and PD's list of
+ * full stores. Owned by {@code StoreNode} and closed before the engine. Thread-safe.
  */
 public final class StoreSpace implements AutoCloseable {
   private final DiskSpaceLoop disk;

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the calls of a relay. The users of one namespace, or all callers without a user, get at most half of the slots that the others
- * have left free. Thread-safe.
+ * Limits the calls of a relay. The users of one namespace, or all callers without a user, get at
+ * most half of the slots that the others have left free. Thread-safe.
  */
 final class CallSlots {
   private final int limit;

@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Joins the call of a caller with the call to its target. In each direction it reads a message only when the one before has left, so
- * a slow side slows the other one. gRPC calls each of the two listeners on one thread at a time.
+ * Joins the call of a caller with the call to its target. In each direction it reads a message only
+ * when the one before has left, so a slow side slows the other one. gRPC calls each of the two
+ * listeners on one thread at a time.
  */
 final class ForwardedCall extends ServerCall.Listener<byte[]> {
   private final ServerCall<byte[], byte[]> caller;

@@ -44,8 +44,8 @@ final class RelayRules {
   private RelayRules() {}
 
   /**
-   * Returns whether a method is forwarded. The target sees the relay's certificate, so a client must not reach the methods that PD
-   * opens to such certificates. No call passes two relays.
+   * Returns whether a method is forwarded. The target sees the relay's certificate, so a client
+   * must not reach the methods that PD opens to such certificates. No call passes two relays.
    *
    * @param trusted whether the caller is a process of the cluster
    */

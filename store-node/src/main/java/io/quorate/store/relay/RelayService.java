@@ -20,8 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Forwards calls from one port of this store to the same kind of port of another process of the cluster. The target authenticates and
- * authorizes the caller. Owner: {@code StoreNode}. Runs on gRPC's transport threads and never blocks.
+ * Forwards calls from one port of this store to the same kind of port of another process of the
+ * cluster. The target authenticates and authorizes the caller. Owner: {@code StoreNode}. Runs on
+ * gRPC's transport threads and never blocks.
  */
 public final class RelayService implements BindableService, AutoCloseable {
   /** Each call holds at most a flow control window and a message in each direction. */
@@ -30,7 +31,10 @@ public final class RelayService implements BindableService, AutoCloseable {
   /** A token only has to be valid until it arrives. */
   private static final long TOKEN_SECONDS = 60;
 
-  /** Proves nothing. Without any token, the target would take the relay's certificate for the caller's. */
+  /**
+   * Proves nothing. Without any token, the target would take the relay's certificate for the
+   * caller's.
+   */
   private static final String NO_TOKEN = "anonymous";
 
   private final ChannelFactory channels;
@@ -44,7 +48,8 @@ public final class RelayService implements BindableService, AutoCloseable {
 
   /**
    * @param channels without tokens and without relays; closed with this service
-   * @param isOfCluster returns whether an address is this kind of port of a store or a placement driver
+   * @param isOfCluster returns whether an address is this kind of port of a store or a placement
+   *     driver
    */
   public RelayService(
       ChannelFactory channels,

@@ -13,6 +13,7 @@ import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeasePages;
 import io.quorate.client.placement.AuthView;
+import io.quorate.concurrent.Futures;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -39,9 +40,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the permissions of a stream's user before a request reaches its region. It uses the current users and roles,
- * so changes apply immediately. The user was authenticated when the stream was opened. Owned by the store. Thread-safe,
- * never blocks.
+ * Checks the permissions of a stream's user before a request reaches its region. It uses the
+ * current users and roles, so changes apply immediately. The user was authenticated when the stream
+ * was opened. Owned by the store. Thread-safe, never blocks.
  */
 public final class AccessGuard {
   private final RegionDispatch regions;
@@ -50,7 +51,10 @@ public final class AccessGuard {
 
   private final DataAudit audit;
 
-  /** Whether the keys are those of another namespace than the users', so that only root has any permission. */
+  /**
+   * Whether the keys are those of another namespace than the users', so that only root has any
+   * permission.
+   */
   private final boolean rootOnly;
 
   private volatile LeaseAccess.KeyFinder leaseKeys = (lease, ranges) ->
@@ -89,7 +93,10 @@ public final class AccessGuard {
     this(regions, view, new DataAudit(/* enabled= */ false, line -> {}));
   }
 
-  /** Receives the store's own client, which finds the keys of leases, resolves locks and coordinates transactions for users. */
+  /**
+   * Receives the store's own client, which finds the keys of leases, resolves locks and coordinates
+   * transactions for users.
+   */
   public void start(int namespace, QuorateClient client, StoreEngine engine, RequestMemory memory) {
     leaseKeys = LeasePages.keyFinder(client.leases());
     foreignLocks = new ForeignLocks(
@@ -119,7 +126,7 @@ public final class AccessGuard {
     if (coordinator == null) {
       sink.accept(unavailable(request, "the store is starting; retry"));
     } else {
-      var unused = coordinator.commit(request).thenAccept(sink);
+      Futures.ignore(coordinator.commit(request).thenAccept(sink));
     }
   }
 
@@ -137,7 +144,7 @@ public final class AccessGuard {
       then.accept(known.get());
       return;
     }
-    var unused = view.fresh().whenComplete((permissionChecker, failure) -> {
+    Futures.onComplete(view.fresh(), (permissionChecker, failure) -> {
       if (failure == null) {
         then.accept(permissionChecker);
       } else {
@@ -268,9 +275,9 @@ public final class AccessGuard {
       request.sink().accept(unavailable(request.request(), "the store is starting; retry"));
       return;
     }
-    var unused = locks
-        .check(request.request())
-        .whenComplete((response, failure) -> request
+    Futures.onComplete(
+        locks.check(request.request()),
+        (response, failure) -> request
             .sink()
             .accept(
                 failure == null
@@ -286,7 +293,7 @@ public final class AccessGuard {
 
   private static void ifAllowed(
       GuardedRequest request, CompletableFuture<Optional<AuthError>> check, Runnable then) {
-    var unused = check.whenComplete((refusal, failure) -> {
+    Futures.onComplete(check, (refusal, failure) -> {
       if (failure != null) {
         request.sink().accept(leaseKeysUnknown(request.request()));
       } else if (refusal.isPresent()) {
@@ -302,10 +309,12 @@ public final class AccessGuard {
         request.request(), request.rights().denied("lacks the permission for a key of the lease"));
   }
 
-  /** One request renews many leases. Those without the permission must not make the others expire. */
+  /**
+   * One request renews many leases. Those without the permission must not make the others expire.
+   */
   private void keepAlive(GuardedRequest request) {
     List<Long> leases = request.request().getLeaseKeepAlive().getIdsList();
-    var unused = writeAccess(request).denied(leases).whenComplete((denied, failure) -> {
+    Futures.onComplete(writeAccess(request).denied(leases), (denied, failure) -> {
       if (failure != null) {
         request.sink().accept(leaseKeysUnknown(request.request()));
       } else if (!leases.isEmpty() && denied.containsAll(leases)) {
@@ -324,7 +333,10 @@ public final class AccessGuard {
     });
   }
 
-  /** Returns the response for all leases of a request, in which the omitted ones have an unknown time to live. */
+  /**
+   * Returns the response for all leases of a request, in which the omitted ones have an unknown
+   * time to live.
+   */
   private static Response withUnknown(Response response, List<Long> leases, Set<Long> omitted) {
     if (!response.hasLeaseKeepAlive()) {
       return response;
@@ -377,8 +389,8 @@ public final class AccessGuard {
   }
 
   /**
-   * Permission check of one stream. Its messages are checked one after the other. Thread-safe. The callbacks run
-   * outside the lock.
+   * Permission check of one stream. Its messages are checked one after the other. Thread-safe. The
+   * callbacks run outside the lock.
    */
   static final class OfWatches {
     private static final Status NO_RULES = Status.UNAVAILABLE.withDescription(
@@ -399,7 +411,10 @@ public final class AccessGuard {
       this.rights = new StreamRights(principal);
     }
 
-    /** Returns whether the stream may send the events that it has read so far; if not, the status with which it ends. */
+    /**
+     * Returns whether the stream may send the events that it has read so far; if not, the status
+     * with which it ends.
+     */
     CompletableFuture<Status> recheck() {
       AuthView rules = view;
       if (rules == null || principal.isSystem()) {
@@ -414,8 +429,8 @@ public final class AccessGuard {
     }
 
     /**
-     * Checks a message after the ones before it. Passes on a function that returns the error if the user may not watch
-     * a range.
+     * Checks a message after the ones before it. Passes on a function that returns the error if the
+     * user may not watch a range.
      *
      * @param unreachable receives the final status of the stream if PD does not respond
      */
@@ -444,7 +459,7 @@ public final class AccessGuard {
         });
         before = own.exceptionally(failure -> false);
       }
-      var unused = own.whenComplete((done, failure) -> {
+      Futures.onComplete(own, (done, failure) -> {
         if (failure != null) {
           unreachable.accept(NO_RULES);
         }

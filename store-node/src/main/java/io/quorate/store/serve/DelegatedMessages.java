@@ -33,7 +33,10 @@ import io.quorate.proto.UpdateResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts a delegated transaction to the SDK's values, and its result to a response. The inverse of {@link Messages}. Pure. */
+/**
+ * Converts a delegated transaction to the SDK's values, and its result to a response. The inverse
+ * of {@link Messages}. Pure.
+ */
 final class DelegatedMessages {
   private DelegatedMessages() {}
 

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Passes each request of one namespace to its region on this store, and translates its keys. Regions of other namespaces
- * appear to be missing. Thread-safe.
+ * Passes each request of one namespace to its region on this store, and translates its keys.
+ * Regions of other namespaces appear to be missing. Thread-safe.
  *
  * @param engine all regions of the store
  * @param slowLog sees each request and its response

@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's stream. It passes requests to their regions and sends the responses in batches.
- * <p>Owner: {@link StoreService}. Requests arrive on the connection's event loop, and responses leave on it. So a batch
- * of responses costs one wake-up. Responses may be added on any thread.
+ *
+ * <p>Owner: {@link StoreService}. Requests arrive on the connection's event loop, and responses
+ * leave on it. So a batch of responses costs one wake-up. Responses may be added on any thread.
  */
 final class ExchangeStream implements StreamObserver<RequestBatch> {
   private static final String TOO_LARGE = "etcdserver: request is too large";
@@ -71,7 +72,9 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private final LongFunction<String> tenantOfClient;
   private String tenant = "";
 
-  /** Holds the responses until they are written. From the first message on it is the client's share. */
+  /**
+   * Holds the responses until they are written. From the first message on it is the client's share.
+   */
   private volatile MemoryPool memory;
 
   /** Returns the client's share. Null before the first message and after the end. */
@@ -79,7 +82,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
 
   private final Runnable requestDrain = this::scheduleDrain;
   private final ConcurrentLinkedQueue<QueuedResponse> ready = new ConcurrentLinkedQueue<>();
-  /** Number of drain requests since the running drain last checked. Above 0, a drain is running or scheduled. */
+  /**
+   * Number of drain requests since the running drain last checked. Above 0, a drain is running or
+   * scheduled.
+   */
   private final AtomicInteger drains = new AtomicInteger();
 
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -91,7 +97,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   /** Status with which the stream ends when it is idle. New requests are refused meanwhile. */
   private volatile Status last = Status.OK;
 
-  /** Size of the responses that the transport may still hold in bytes. Accessed only by {@link #drain}. */
+  /**
+   * Size of the responses that the transport may still hold in bytes. Accessed only by
+   * {@link #drain}.
+   */
   private long unwritten;
   /** Set while the client does not read. Accessed only by {@link #drain}. */
   private @Nullable UnreadAnswerTimeout unread;
@@ -138,8 +147,8 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   }
 
   /**
-   * Returns the connection's event loop, on which streams are opened (direct executor). On other threads, responses are
-   * sent directly.
+   * Returns the connection's event loop, on which streams are opened (direct executor). On other
+   * threads, responses are sent directly.
    */
   private static Executor loopOfThisThread() {
     EventExecutor current = ThreadExecutorMap.currentExecutor();
@@ -174,7 +183,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     leave.set(() -> namespaceMemory.disconnect(client));
   }
 
-  /** Requests the client's next message, unless too many responses are waiting, or the client does not read and memory is short. */
+  /**
+   * Requests the client's next message, unless too many responses are waiting, or the client does
+   * not read and memory is short.
+   */
   private void requestNext() {
     if (backlogBytes.get() < limits.answerBacklogBytes()
         && (call.isReady() || !memory.isFull())
@@ -304,7 +316,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     }
   }
 
-  /** Sends the waiting responses and returns their number. Called only by {@link #drain}, which never runs concurrently. */
+  /**
+   * Sends the waiting responses and returns their number. Called only by {@link #drain}, which
+   * never runs concurrently.
+   */
   private int send() {
     int sent = 0;
     releaseWritten();
@@ -346,7 +361,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     return sent;
   }
 
-  /** Releases the memory of written responses. The transport is ready again after it has written everything. */
+  /**
+   * Releases the memory of written responses. The transport is ready again after it has written
+   * everything.
+   */
   private void releaseWritten() {
     if (ended || call.isReady()) {
       memory.release(unwritten);
@@ -365,7 +383,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     }
   }
 
-  /** The transport's next task usually writes everything. A timeout for each batch would wake the timer's thread twice. */
+  /**
+   * The transport's next task usually writes everything. A timeout for each batch would wake the
+   * timer's thread twice.
+   */
   private void drainAfterFlush() {
     onLoop(() -> {
       flushed = true;
@@ -404,7 +425,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     scheduleDrain();
   }
 
-  /** Same as {@link #closeWhenIdle}, with an error status, so that the client can authenticate again. */
+  /**
+   * Same as {@link #closeWhenIdle}, with an error status, so that the client can authenticate
+   * again.
+   */
   void endWhenIdle(Status why) {
     last = why;
     closeWhenIdle();

@@ -9,7 +9,10 @@ import io.quorate.admission.FairQueue.Usage;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Names the tenants of a {@link FairGate} that take most, and shows how many of their requests wait. Thread-safe. */
+/**
+ * Names the tenants of a {@link FairGate} that take most, and shows how many of their requests
+ * wait. Thread-safe.
+ */
 public final class FairShareMetrics {
   /** Limits the number of time series. */
   private static final int TENANTS = 10;
@@ -30,7 +33,9 @@ public final class FairShareMetrics {
         .register(registry);
   }
 
-  /** Registers the metrics. Each scrape chooses the tenants that the next one shows at the latest. */
+  /**
+   * Registers the metrics. Each scrape chooses the tenants that the next one shows at the latest.
+   */
   public static void bind(MeterRegistry registry, FairGate gate, String api) {
     Gauge.builder(
             "quorate.admission.waiting",

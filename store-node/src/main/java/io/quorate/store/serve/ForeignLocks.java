@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Handles the locks that users other than root meet. Such a user learns neither the primary key of a transaction nor its other keys,
- * and cannot decide it. The store queries the primary for the user, with the facts of the lock itself, and applies the decision.
- * Thread-safe, never blocks.
+ * Handles the locks that users other than root meet. Such a user learns neither the primary key of
+ * a transaction nor its other keys, and cannot decide it. The store queries the primary for the
+ * user, with the facts of the lock itself, and applies the decision. Thread-safe, never blocks.
  *
  * @param regions returns a region on this store
  * @param keys of the users' namespace
@@ -107,7 +107,10 @@ public record ForeignLocks(
         : message.setAbsent(TxnStateResponse.Absent.getDefaultInstance());
   }
 
-  /** Returns whether a request counts keys that are locked for their deletion. The response of a deletion shows that number, too. */
+  /**
+   * Returns whether a request counts keys that are locked for their deletion. The response of a
+   * deletion shows that number, too.
+   */
   boolean countsDeletion(Request request, UserRights rights) {
     KeyRange range = Wire.range(request.getRange().getRange());
     return request.getRange().getCountOnly()

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Serves the store's services to SDK clients in the same process, in particular to the client of the etcd gateway. They
- * use the normal protocol without a socket. Owner: {@code StoreNode}. Calls run on the clients' I/O threads.
+ * Serves the store's services to SDK clients in the same process, in particular to the client of
+ * the etcd gateway. They use the normal protocol without a socket. Owner: {@code StoreNode}. Calls
+ * run on the clients' I/O threads.
  */
 public final class InProcessStoreServer implements AutoCloseable {
   private final String name = "in-process-" + InProcessServerBuilder.generateName();

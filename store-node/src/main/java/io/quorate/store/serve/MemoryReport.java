@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Shows which namespaces hold most of a store's memory, in its metrics and for the console. The heartbeat's thread calls it. */
+/**
+ * Shows which namespaces hold most of a store's memory, in its metrics and for the console. The
+ * heartbeat's thread calls it.
+ */
 public final class MemoryReport {
   /** Bounds the size of a heartbeat, and the number of time series. */
   private static final int HOLDINGS_MAX = 20;

@@ -21,7 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Gives each stream of the SDK its way to the regions of its namespace. Owned by the store. Thread-safe; never blocks. */
+/**
+ * Gives each stream of the SDK its way to the regions of its namespace. Owned by the store.
+ * Thread-safe; never blocks.
+ */
 public final class NamespaceGuards {
   private final AccessGuard ofDefault;
   private final EngineDispatch dispatch;
@@ -71,7 +74,10 @@ public final class NamespaceGuards {
     return !selection.isByOperator() && table.get().isSuspended(selection.namespace());
   }
 
-  /** Only operators reach a suspended namespace, and only the stores' own clients, which delete its keys, a dropped one. */
+  /**
+   * Only operators reach a suspended namespace, and only the stores' own clients, which delete its
+   * keys, a dropped one.
+   */
   private RegionDispatch whileOpen(Selection selection, RegionDispatch regions) {
     if (NamespaceSelector.isCleaner()) {
       return regions;

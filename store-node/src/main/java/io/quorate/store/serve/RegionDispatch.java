@@ -5,7 +5,10 @@ import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import java.util.function.Consumer;
 
-/** Passes requests to their regions. Implemented by the store's engine, and by a simulation in tests. */
+/**
+ * Passes requests to their regions. Implemented by the store's engine, and by a simulation in
+ * tests.
+ */
 interface RegionDispatch {
   /**
    * Handles a request. Never blocks and never throws.

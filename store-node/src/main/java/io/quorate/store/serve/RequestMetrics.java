@@ -20,7 +20,10 @@ import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Records the result and latency of each request: for Prometheus, and as a summary of the last minute for PD. Thread-safe. */
+/**
+ * Records the result and latency of each request: for Prometheus, and as a summary of the last
+ * minute for PD. Thread-safe.
+ */
 public final class RequestMetrics {
   public static final Duration[] BUCKETS = LongStream.of(
           250,
@@ -102,7 +105,10 @@ public final class RequestMetrics {
     }
   }
 
-  /** Returns the summary of the last minute. It changes every few seconds, if this method is called as often. */
+  /**
+   * Returns the summary of the last minute. It changes every few seconds, if this method is called
+   * as often.
+   */
   synchronized RecentRequests recent(long nowNanos) {
     if (nowNanos - boundaries.getLast() < SLICE_NANOS) {
       return summary;

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs requests that took long, with the time of each stage, at most ten in a second. Thread-safe. */
+/**
+ * Logs requests that took long, with the time of each stage, at most ten in a second. Thread-safe.
+ */
 final class SlowLog {
   private static final Logger LOG = LoggerFactory.getLogger("io.quorate.slow");
   private static final int LINES_PER_SECOND = 10;

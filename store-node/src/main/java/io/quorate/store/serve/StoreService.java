@@ -20,6 +20,7 @@ import java.util.function.Function;
 
 /**
  * Serves the SDK's requests. One stream per client carries the requests to all regions.
+ *
  * <p>Owner: {@code StoreNode}. Runs on gRPC's transport threads and never blocks.
  */
 public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {

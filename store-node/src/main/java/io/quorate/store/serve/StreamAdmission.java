@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Passes the requests of one stream through the store's {@link FairGate}, in their order. Owner: {@link ExchangeStream}.
- * Runs on the connection's event loop.
+ * Passes the requests of one stream through the store's {@link FairGate}, in their order. Owner:
+ * {@link ExchangeStream}. Runs on the connection's event loop.
  */
 final class StreamAdmission {
   /** Continues a request. Exactly one method is called. */
@@ -36,7 +36,10 @@ final class StreamAdmission {
 
   private record Deferred(Request request, long since, Next next) {}
 
-  /** Requests that have passed the gate. They start together, so that they share log entries and rounds of reads. */
+  /**
+   * Requests that have passed the gate. They start together, so that they share log entries and
+   * rounds of reads.
+   */
   @GuardedBy("this")
   private List<Deferred> admitted = new ArrayList<>();
 

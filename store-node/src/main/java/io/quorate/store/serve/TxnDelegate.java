@@ -21,7 +21,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Coordinates the transactions that clients delegate, after their permissions were checked. Thread-safe, never blocks.
+ * Coordinates the transactions that clients delegate, after their permissions were checked.
+ * Thread-safe, never blocks.
  *
  * @param client has all permissions
  * @param memory holds what the transactions read

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a user may send a step of a transaction. A step needs the permissions for the keys that it locks, and the secret
- * of the transaction. A step that only releases locks needs no permission for them, so that a user who has lost it can still
- * finish. Pure. Created for one request.
+ * Decides whether a user may send a step of a transaction. A step needs the permissions for the
+ * keys that it locks, and the secret of the transaction. A step that only releases locks needs no
+ * permission for them, so that a user who has lost it can still finish. Pure. Created for one
+ * request.
  */
 final class TxnStepRules {
   private final UserRights rights;
@@ -89,8 +90,9 @@ final class TxnStepRules {
   }
 
   /**
-   * A user may query a transaction whose lock is on its keys. Without the secret it may also request the outcome at a primary
-   * key that it may read and write: the client that started the transaction may have ended, and the key shows the outcome anyway.
+   * A user may query a transaction whose lock is on its keys. Without the secret it may also
+   * request the outcome at a primary key that it may read and write: the client that started the
+   * transaction may have ended, and the key shows the outcome anyway.
    */
   Optional<String> check(CheckTxnRequest request) {
     if (request.hasMet()) {

@@ -6,8 +6,8 @@ import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.Request;
 
 /**
- * Limits what the steps of a transaction can do to others, unless they come from an operator. {@link TxnStepRules} decides whether a
- * step may be sent at all. Pure.
+ * Limits what the steps of a transaction can do to others, unless they come from an operator.
+ * {@link TxnStepRules} decides whether a step may be sent at all. Pure.
  */
 final class UntrustedSteps {
   private UntrustedSteps() {}
@@ -36,7 +36,10 @@ final class UntrustedSteps {
     };
   }
 
-  /** Turns and reservations delay writers, so a user gets them only for keys that it may write. They are only hints. */
+  /**
+   * Turns and reservations delay writers, so a user gets them only for keys that it may write. They
+   * are only hints.
+   */
   private static LockWaitRequest confine(LockWaitRequest request, UserRights rights) {
     LockWaitRequest.Builder confined = request.toBuilder();
     if (request.hasReservation()) {

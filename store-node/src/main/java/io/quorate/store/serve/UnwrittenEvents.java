@@ -1,6 +1,7 @@
 package io.quorate.store.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.UnreadAnswerTimeout;
@@ -12,8 +13,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the events that the connection of one {@link WatchStream} has not written. While those of all streams fill their
- * pool, no stream takes further events. So the pool is exceeded by at most one message for each watch thread. Thread-safe.
+ * Counts the events that the connection of one {@link WatchStream} has not written. While those of
+ * all streams fill their pool, no stream takes further events. So the pool is exceeded by at most
+ * one message for each watch thread. Thread-safe.
  */
 final class UnwrittenEvents {
   private final MemoryPool pool;
@@ -51,7 +53,7 @@ final class UnwrittenEvents {
       return true;
     }
     if (waiting.compareAndSet(false, true)) {
-      var unused = pool.reserve(1).whenComplete((granted, failure) -> {
+      Futures.onComplete(pool.reserve(1), (granted, failure) -> {
         waiting.set(false);
         if (failure == null) {
           pool.release(1);

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Checks the permissions of one authenticated user other than root. Each method returns the message of the refusal, which names the
- * user, the keys and the missing permission; or empty if the user has it. Immutable.
+ * Checks the permissions of one authenticated user other than root. Each method returns the message
+ * of the refusal, which names the user, the keys and the missing permission; or empty if the user
+ * has it. Immutable.
  */
 record UserRights(PermissionChecker permissions, Principal user) {
   Optional<String> read(KeyRange keys) {

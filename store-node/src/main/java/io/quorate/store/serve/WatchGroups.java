@@ -12,8 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Combines the resolved revisions of the watches that a client merges, so that an event costs one request and one response per
- * store instead of one per region. Belongs to one stream, whose number of watches bounds its size. Thread-safe.
+ * Combines the resolved revisions of the watches that a client merges, so that an event costs one
+ * request and one response per store instead of one per region. Belongs to one stream, whose number
+ * of watches bounds its size. Thread-safe.
  */
 final class WatchGroups {
   private static final class Group {
@@ -72,7 +73,9 @@ final class WatchGroups {
     return requested;
   }
 
-  /** Returns what is sent instead of a watch's response. Must be called in the order of the stream. */
+  /**
+   * Returns what is sent instead of a watch's response. Must be called in the order of the stream.
+   */
   synchronized List<WatchResponse> filter(WatchResponse response) {
     long watch = response.getWatchId();
     Member member = members.get(watch);

@@ -15,6 +15,7 @@ import java.util.function.Function;
 
 /**
  * Serves the SDK's watches. One stream per client carries all its watches on this store.
+ *
  * <p>Owner: {@code StoreNode}. Runs on gRPC's transport threads and never blocks.
  */
 public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {

@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
@@ -36,10 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's stream of watches. It passes requests to the regions, and sends their events while the transport is
- * ready.
- * <p>Owner: {@link WatchService}. Requests arrive on the connection's event loop. Messages are sent on the regions'
- * watch threads, one at a time. Any thread may end the stream.
+ * One client's stream of watches. It passes requests to the regions, and sends their events while
+ * the transport is ready.
+ *
+ * <p>Owner: {@link WatchService}. Requests arrive on the connection's event loop. Messages are sent
+ * on the regions' watch threads, one at a time. Any thread may end the stream.
  */
 final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
@@ -64,7 +66,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private WatchResponseBatch.Builder batch = WatchResponseBatch.newBuilder();
   private int batchBytes;
   private boolean envelopeSent;
-  /** The check for which the batch waits, since it has events. It began after the last of them was read. */
+  /**
+   * The check for which the batch waits, since it has events. It began after the last of them was
+   * read.
+   */
   private @Nullable CompletableFuture<Status> permitted;
 
   private boolean hasEvents;
@@ -107,7 +112,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     guard.checked(request, evaluated -> execute(request, evaluated), this::end);
   }
 
-  /** Executes a message. The guard calls this in the order of arrival, even if a permission check had to wait. */
+  /**
+   * Executes a message. The guard calls this in the order of arrival, even if a permission check
+   * had to wait.
+   */
   private void execute(WatchRequest request, Function<KeyRange, Optional<String>> refusal) {
     for (WatchCreate create : request.getCreatesList()) {
       Optional<String> denied = refusal.apply(Wire.range(create.getRange()));
@@ -236,14 +244,17 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     }
   }
 
-  /** Returns whether the events of the batch may be sent now. Ends the stream if its user has lost a permission. */
+  /**
+   * Returns whether the events of the batch may be sent now. Ends the stream if its user has lost a
+   * permission.
+   */
   private boolean isPermitted() {
     CompletableFuture<Status> earlier = permitted;
     CompletableFuture<Status> result = earlier == null ? guard.recheck() : earlier;
     if (!result.isDone()) {
       permitted = result;
       if (earlier == null) {
-        var unused = result.thenRun(connection::wake);
+        Futures.ignore(result.thenRun(connection::wake));
       }
       return false;
     }

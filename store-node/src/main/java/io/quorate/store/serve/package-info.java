@@ -1,4 +1,7 @@
-/** The services for the Java SDK: admission, access checks, dispatch to regions, watches, and request metrics. */
+/**
+ * The services for the Java SDK: admission, access checks, dispatch to regions, watches, and
+ * request metrics.
+ */
 @Internal
 @NullMarked
 package io.quorate.store.serve;

@@ -72,7 +72,10 @@ class IsolationRuleTest {
         .isEqualTo(Duration.ofSeconds(30));
   }
 
-  /** All stores lose PD at the same time. Their last responses differ by up to one heartbeat interval. */
+  /**
+   * All stores lose PD at the same time. Their last responses differ by up to one heartbeat
+   * interval.
+   */
   @Test
   void leadershipStaysWhenPdIsDownForAll() {
     Random random = new Random(5);

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
 class StoreHealthTest {
-  /** Batch with one put into column family 99, which does not exist here. Its write therefore always fails. */
+  /**
+   * Batch with one put into column family 99, which does not exist here. Its write therefore always
+   * fails.
+   */
   private static final byte[] UNWRITABLE = {
     0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 5, 99, 1, 'k', 1, 'v'
   };

@@ -28,7 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the services of a store for clients in the same process. No server listens on the port that represents them.
+ * Tests the services of a store for clients in the same process. No server listens on the port that
+ * represents them.
  */
 class InProcessStoreServerTest {
   private static final String ANONYMOUS = "127.0.0.1:1";

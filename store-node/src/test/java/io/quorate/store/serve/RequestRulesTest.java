@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The user web may read and write keys that begin with a, read those with r, and write those with w. */
+/**
+ * The user web may read and write keys that begin with a, read those with r, and write those with
+ * w.
+ */
 class RequestRulesTest {
   private static final TxnSecret SECRET = TxnSecret.random();
   private static final ByteString OWN = SECRET.id(1).toByteString();

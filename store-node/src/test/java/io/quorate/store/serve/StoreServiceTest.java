@@ -43,7 +43,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the store's request limits over a real connection, with regions that respond on command of the test. */
+/**
+ * Tests the store's request limits over a real connection, with regions that respond on command of
+ * the test.
+ */
 class StoreServiceTest {
   private static final StoreIdentity SELF = new StoreIdentity(5, new StoreId(2), 77);
   private static final StoreLimits LIMITS =

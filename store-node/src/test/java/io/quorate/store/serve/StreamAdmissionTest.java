@@ -18,7 +18,10 @@ class StreamAdmissionTest {
   private final StreamAdmission admission = new StreamAdmission(gate, loop::add, () -> now);
   private String outcome = "waiting";
 
-  /** Lets a request with a timeout of 800 ms wait, until it is admitted and its task is on the event loop. */
+  /**
+   * Lets a request with a timeout of 800 ms wait, until it is admitted and its task is on the event
+   * loop.
+   */
   private void waitFor(long millis) {
     Ticket full = new Ticket("a", 4096);
     assertThat(admission.tryEnter(full)).isTrue();

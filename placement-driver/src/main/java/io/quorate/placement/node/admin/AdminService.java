@@ -172,7 +172,9 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
         proposalResult -> respond(out, response.build()));
   }
 
-  /** Groups split keys by their region. Keys that already are a region boundary are omitted later. */
+  /**
+   * Groups split keys by their region. Keys that already are a region boundary are omitted later.
+   */
   private Map<RegionInfo, List<Bytes>> splitKeys(SplitRegionsRequest request) {
     Map<RegionInfo, List<Bytes>> splitKeys = new LinkedHashMap<>();
     if (request.getKeysCount() == 0) {

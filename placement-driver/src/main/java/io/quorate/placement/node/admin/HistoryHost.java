@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the periodic tasks for the history on PD's leader. It records the times of revisions, compacts automatically and
- * deletes expired GC barriers. Thread-safe; {@code PlacementLoop} calls {@link #tick}.
+ * Runs the periodic tasks for the history on PD's leader. It records the times of revisions,
+ * compacts automatically and deletes expired GC barriers. Thread-safe; {@code PlacementLoop} calls
+ * {@link #tick}.
  */
 public final class HistoryHost {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryHost.class);
@@ -117,7 +118,10 @@ public final class HistoryHost {
         .orElse(false);
   }
 
-  /** Limits a compaction of {@code default} in a cluster with namespaces. Older stores neither measure it nor count its writes. */
+  /**
+   * Limits a compaction of {@code default} in a cluster with namespaces. Older stores neither
+   * measure it nor count its writes.
+   */
   @GuardedBy("this")
   private Optional<RetentionTracker.Due> byOwnWrites(
       RetentionTracker.Due due, NamespaceTable table, long compacted) {

@@ -39,14 +39,18 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Serves requests for compaction, GC barriers and the revision counter. Runs on gRPC's threads; never blocks. */
+/**
+ * Serves requests for compaction, GC barriers and the revision counter. Runs on gRPC's threads;
+ * never blocks.
+ */
 public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
   /** Upper limit for a restore, so that a typing error cannot exhaust the revision counter. */
   private static final long LAST_REVISION_MAX = Long.MAX_VALUE / 2;
 
   /**
-   * Upper limit for a restore into another namespace than {@code default}. All namespaces share the counter, so a file of one
-   * tenant must not bring it near {@link #LAST_REVISION_MAX}. A million writes a second reach this limit in 142 years.
+   * Upper limit for a restore into another namespace than {@code default}. All namespaces share the
+   * counter, so a file of one tenant must not bring it near {@link #LAST_REVISION_MAX}. A million
+   * writes a second reach this limit in 142 years.
    */
   private static final long TENANT_REVISION_MAX = 1L << 52;
 
@@ -137,7 +141,10 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     });
   }
 
-  /** A gateway holds barriers for its clients, so only root of {@code default} counts as the operator. */
+  /**
+   * A gateway holds barriers for its clients, so only root of {@code default} counts as the
+   * operator.
+   */
   private Optional<PlacementError> refusalToTenant(String barrier) {
     Selection selection = Selection.current();
     Map<String, GcBarrier> held =

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the periodic tasks for namespaces on PD's leader: raises and clears their alarms, opens those that replace others, and
- * tells the stores of changes. Only {@code PlacementLoop} calls it.
+ * Runs the periodic tasks for namespaces on PD's leader: raises and clears their alarms, opens
+ * those that replace others, and tells the stores of changes. Only {@code PlacementLoop} calls it.
  */
 public final class NamespaceHost {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceHost.class);
@@ -41,11 +41,16 @@ public final class NamespaceHost {
   private final LongSupplier nanoTime;
   private final Set<Integer> proposing = ConcurrentHashMap.newKeySet();
 
-  /** Those of the last check. A check later, no gateway admits a call to the namespaces that they replace. */
+  /**
+   * Those of the last check. A check later, no gateway admits a call to the namespaces that they
+   * replace.
+   */
   private Set<Integer> opening = Set.of();
 
   private long checkedNanos;
-  /** The last check at which this member was not the leader, and so did not hear from the gateways. */
+  /**
+   * The last check at which this member was not the leader, and so did not hear from the gateways.
+   */
   private long followedNanos;
 
   private long announced;
@@ -95,7 +100,10 @@ public final class NamespaceHost {
     }
   }
 
-  /** Gives an identity to the namespaces from before that feature level, and to recovered ones. Their users log in again. */
+  /**
+   * Gives an identity to the namespaces from before that feature level, and to recovered ones.
+   * Their users log in again.
+   */
   private void identify(NamespaceTable table) {
     table.all().stream()
         .filter(info -> info.getId() != NamespaceKeys.DEFAULT && info.getIdentity() == 0)

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** Exports the namespaces with the highest value of each metric. One thread calls it; any thread reads the metrics. */
+/**
+ * Exports the namespaces with the highest value of each metric. One thread calls it; any thread
+ * reads the metrics.
+ */
 final class NamespaceMeters {
   /** Bounds the number of time series. */
   private static final int NAMESPACES_MAX = 100;

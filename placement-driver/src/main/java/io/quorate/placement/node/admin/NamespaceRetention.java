@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Finds the due compactions and expired GC barriers of the namespaces during one term of PD's leader. Not thread-safe. */
+/**
+ * Finds the due compactions and expired GC barriers of the namespaces during one term of PD's
+ * leader. Not thread-safe.
+ */
 final class NamespaceRetention {
   private static final long COUNT_MILLIS = 500;
 

@@ -61,7 +61,10 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   @GuardedBy("this")
   private CompletableFuture<Boolean> lastCreation = CompletableFuture.completedFuture(true);
 
-  /** @param hash hashes a password; absent without a cluster key, when no namespace can have authentication */
+  /**
+   * @param hash hashes a password; absent without a cluster key, when no namespace can have
+   *     authentication
+   */
   public NamespaceService(
       PlacementGroup group, Optional<Function<String, CompletableFuture<String>>> hash) {
     this.group = group;
@@ -121,10 +124,11 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   @Override
   public void changeNamespace(
       ChangeNamespaceRequest request, StreamObserver<ChangeNamespaceResponse> out) {
-    var unused = (request.hasCreate()
+    Futures.onComplete(
+        (request.hasCreate()
             ? create(request)
-            : change(request.toBuilder().clearRoot().build()))
-        .whenComplete((error, failure) -> {
+            : change(request.toBuilder().clearRoot().build())),
+        (error, failure) -> {
           if (failure != null) {
             out.onError(failure);
           } else if (error.isPresent()) {
@@ -162,7 +166,10 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
         String.valueOf(cause.getMessage()));
   }
 
-  /** All creations need the same next region. Without an order, new callers would take it from those that have backed off. */
+  /**
+   * All creations need the same next region. Without an order, new callers would take it from those
+   * that have backed off.
+   */
   private synchronized CompletableFuture<Optional<PlacementError>> createInTurn(
       ChangeNamespaceRequest request) {
     long deadline = System.nanoTime() + CREATION_WAIT_NANOS;

@@ -47,11 +47,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the operators on PD's leader: plans them in rounds, admits them, and returns their commands when heartbeats
- * arrive. The state belongs to one term and is not persisted, except the settings of administrators.
+ * Runs the operators on PD's leader: plans them in rounds, admits them, and returns their commands
+ * when heartbeats arrive. The state belongs to one term and is not persisted, except the settings
+ * of administrators.
  *
- * <p>Thread-safe: the object's monitor guards the state. The registry calls this object under its own lock. So this
- * object must never call the registry while it holds its monitor.
+ * <p>Thread-safe: the object's monitor guards the state. The registry calls this object under its
+ * own lock. So this object must never call the registry while it holds its monitor.
  */
 public final class ScheduleHost implements PlacementCommandSource {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduleHost.class);
@@ -174,8 +175,8 @@ public final class ScheduleHost implements PlacementCommandSource {
   }
 
   /**
-   * Runs one round: repeats commands, ends late operators, and plans and admits new ones. Returns whether operators are
-   * running or were planned.
+   * Runs one round: repeats commands, ends late operators, and plans and admits new ones. Returns
+   * whether operators are running or were planned.
    */
   boolean round() {
     synchronized (this) {
@@ -229,7 +230,10 @@ public final class ScheduleHost implements PlacementCommandSource {
     });
   }
 
-  /** Returns the current input for the schedulers; empty if this member is not the leader. Changes nothing. */
+  /**
+   * Returns the current input for the schedulers; empty if this member is not the leader. Changes
+   * nothing.
+   */
   Optional<ClusterView> view() {
     Optional<ClusterInfo> clusterInfo = registry().heard();
     if (clusterInfo.isEmpty() || !group.image().isBootstrapped()) {
@@ -256,8 +260,8 @@ public final class ScheduleHost implements PlacementCommandSource {
   }
 
   /**
-   * Returns whether enough heartbeats have arrived. Otherwise a new leader would treat unreported replicas as lost and
-   * their stores as empty.
+   * Returns whether enough heartbeats have arrived. Otherwise a new leader would treat unreported
+   * replicas as lost and their stores as empty.
    */
   private boolean isReady(ClusterView view) {
     if (planning || view.heardShare() >= MIN_REPORTED_SHARE) {
@@ -338,7 +342,10 @@ public final class ScheduleHost implements PlacementCommandSource {
     return Optional.empty();
   }
 
-  /** Allocates the replica ids that the operator lacks. Then runs {@code next}, even after a failure, and possibly on a Raft thread. */
+  /**
+   * Allocates the replica ids that the operator lacks. Then runs {@code next}, even after a
+   * failure, and possibly on a Raft thread.
+   */
   void ensureIds(Operator operator, Runnable next) {
     boolean enough;
     long requestedAt;
@@ -432,7 +439,10 @@ public final class ScheduleHost implements PlacementCommandSource {
     paused.remove(name);
   }
 
-  /** Scatters the regions of a range for a limited time. Returns false if too many ranges are being scattered. */
+  /**
+   * Scatters the regions of a range for a limited time. Returns false if too many ranges are being
+   * scattered.
+   */
   synchronized boolean scatter(KeyRange range) {
     if (scattered.size() >= SCATTERED_RANGES_MAX) {
       return false;

@@ -6,8 +6,8 @@ import io.quorate.placement.schedule.Setting;
 import java.time.Duration;
 
 /**
- * Runs the scheduling rounds with a pause between them. The pause grows while there is nothing to do, as in TiKV's PD
- * (scheduler.GetInterval). Uses one thread.
+ * Runs the scheduling rounds with a pause between them. The pause grows while there is nothing to
+ * do, as in TiKV's PD (scheduler.GetInterval). Uses one thread.
  */
 public final class ScheduleLoop implements AutoCloseable {
   private static final double GROWTH = 1.3;

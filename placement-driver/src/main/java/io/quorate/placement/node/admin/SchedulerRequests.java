@@ -26,17 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Answers requests about the schedulers: their state, pauses, and why they do not change a region or store.
- * Thread-safe.
+ * Answers requests about the schedulers: their state, pauses, and why they do not change a region
+ * or store. Thread-safe.
  */
 final class SchedulerRequests {
   private final PlacementGroup group;
   private final ScheduleHost schedules;
   private final Function<Envelope, Optional<PlacementError>> check;
 
-  /**
-   * @param check returns the reason to reject a request; empty if this member can answer it
-   */
+  /** @param check returns the reason to reject a request; empty if this member can answer it */
   SchedulerRequests(
       PlacementGroup group,
       ScheduleHost schedules,

@@ -53,8 +53,9 @@ final class StoreViews {
   }
 
   /**
-   * Adapts the limits of a store to its state. Replicas that an operator waits for are added without a limit; balancing stays limited by the stores
-   * that give them. A store that has not caught up receives no leader from balancing, since writes pause during the transfer.
+   * Adapts the limits of a store to its state. Replicas that an operator waits for are added
+   * without a limit; balancing stays limited by the stores that give them. A store that has not
+   * caught up receives no leader from balancing, since writes pause during the transfer.
    *
    * @param removing whether a server is being removed
    */

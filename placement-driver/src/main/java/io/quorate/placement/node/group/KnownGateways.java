@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What PD's leader knows of the gateways without a store. They do not register, but each asks for the namespaces every second.
- * Callers pass the time. Thread-safe.
+ * What PD's leader knows of the gateways without a store. They do not register, but each asks for
+ * the namespaces every second. Callers pass the time. Thread-safe.
  */
 public final class KnownGateways {
   /** A gateway that is silent for this long has stopped. */
@@ -37,7 +37,10 @@ public final class KnownGateways {
     return at != null && nowNanos - at < SILENCE_NANOS;
   }
 
-  /** Returns whether a gateway runs that serves namespaces, but cannot verify the tokens of one with an identity. */
+  /**
+   * Returns whether a gateway runs that serves namespaces, but cannot verify the tokens of one with
+   * an identity.
+   */
   public boolean hasOldVersion(long nowNanos) {
     return oldVersionAt.stream().anyMatch(at -> nowNanos - at < SILENCE_NANOS);
   }

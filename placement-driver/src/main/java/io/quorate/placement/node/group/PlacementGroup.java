@@ -2,6 +2,7 @@ package io.quorate.placement.node.group;
 
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
@@ -99,7 +100,9 @@ public record PlacementGroup(
         && new PermissionChecker(image().auth()).refusalToAdminister(caller).isEmpty();
   }
 
-  /** Returns what the stores have reported of namespaces; empty if this member is not the leader. */
+  /**
+   * Returns what the stores have reported of namespaces; empty if this member is not the leader.
+   */
   public Optional<List<NamespaceStatus>> usage(Collection<NamespaceInfo> namespaces) {
     return registry.read(
         tracker -> namespaces.stream().map(new NamespaceUsage(tracker)::of).toList());
@@ -147,7 +150,8 @@ public record PlacementGroup(
   }
 
   /**
-   * Proposes a record in the current term if this member is the leader. Calls exactly one of the two callbacks.
+   * Proposes a record in the current term if this member is the leader. Calls exactly one of the
+   * two callbacks.
    *
    * @param refuse also called if the record was committed but rejected
    */
@@ -165,8 +169,9 @@ public record PlacementGroup(
               "the placement drivers are being rebuilt: complete the rebuild with 'quorate recover pd --finish'"));
       return;
     }
-    var unused = log.propose(PlacementCodec.encode(record), leadership.term())
-        .whenComplete((proposalResult, failure) -> {
+    Futures.onComplete(
+        log.propose(PlacementCodec.encode(record), leadership.term()),
+        (proposalResult, failure) -> {
           try {
             if (failure != null) {
               refuse.accept(PlacementErrors.failed(failure, leaderAddress(log, members.get())));
@@ -208,7 +213,10 @@ public record PlacementGroup(
     }
   }
 
-  /** Returns the leader's address for clients. Empty if it is unknown, or if the last known leader is this member. */
+  /**
+   * Returns the leader's address for clients. Empty if it is unknown, or if the last known leader
+   * is this member.
+   */
   private static String leaderAddress(
       ReplicatedLog<ProposalResult> log, List<PlacementMember> members) {
     return log.leadership()

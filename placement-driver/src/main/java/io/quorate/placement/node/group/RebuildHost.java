@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds the lost data of all PD members. New members that were started for the rebuild accept the stores with their
- * own ids, and assign neither revisions nor ids. An administrator checks whether all stores and key ranges were
- * reported, and finishes the rebuild with one log record.
+ * Rebuilds the lost data of all PD members. New members that were started for the rebuild accept
+ * the stores with their own ids, and assign neither revisions nor ids. An administrator checks
+ * whether all stores and key ranges were reported, and finishes the rebuild with one log record.
  *
- * <p>The collected data is only in the leader's memory; a new leader collects it again. Thread-safe; never blocks.
+ * <p>The collected data is only in the leader's memory; a new leader collects it again.
+ * Thread-safe; never blocks.
  */
 public final class RebuildHost {
   private static final Logger LOG = LoggerFactory.getLogger(RebuildHost.class);
@@ -63,7 +64,10 @@ public final class RebuildHost {
     return rebuilding && !recorded.get().isFounded();
   }
 
-  /** Returns the cluster state by which requests are checked. During a rebuild it is built from the stores' reports. */
+  /**
+   * Returns the cluster state by which requests are checked. During a rebuild it is built from the
+   * stores' reports.
+   */
   public ClusterImage image() {
     return isCollecting() ? collected : recorded.get();
   }
@@ -77,7 +81,10 @@ public final class RebuildHost {
     }
   }
 
-  /** Accepts a store with the id and addresses that it reports. The lost registrations cannot be checked. */
+  /**
+   * Accepts a store with the id and addresses that it reports. The lost registrations cannot be
+   * checked.
+   */
   public synchronized JoinStoreResponse join(JoinStoreRequest request) {
     StoreDescriptor store = Wire.store(request.getStore());
     if (store.id().equals(StoreId.NONE)) {
@@ -131,8 +138,8 @@ public final class RebuildHost {
   }
 
   /**
-   * Returns the state that can be restored from the reports so far; empty if this member is not the leader or no store
-   * has joined.
+   * Returns the state that can be restored from the reports so far; empty if this member is not the
+   * leader or no store has joined.
    */
   public synchronized Optional<RebuildPlan> plan(RegistryHost registry) {
     Optional<ClusterInfo> clusterInfo = registry.heard();

@@ -4,7 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Limits how much of one of PD's queues each namespace other than {@code default} may fill. Thread-safe. */
+/**
+ * Limits how much of one of PD's queues each namespace other than {@code default} may fill.
+ * Thread-safe.
+ */
 public final class TenantShares {
   private final int max;
 

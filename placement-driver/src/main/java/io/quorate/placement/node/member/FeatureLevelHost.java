@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
@@ -24,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's feature level once all processes support a higher one. Stores report theirs with each heartbeat; the leader
- * asks the other placement drivers. Reports are soft state of the leader's term. Owned by the node. Thread-safe; never blocks.
+ * Raises the cluster's feature level once all processes support a higher one. Stores report theirs
+ * with each heartbeat; the leader asks the other placement drivers. Reports are soft state of the
+ * leader's term. Owned by the node. Thread-safe; never blocks.
  */
 public final class FeatureLevelHost {
   private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelHost.class);
@@ -147,9 +149,8 @@ public final class FeatureLevelHost {
   }
 
   private void request(long member, String address) {
-    var unused = client
-        .members(address, MembersRequest.getDefaultInstance())
-        .whenComplete((response, failure) -> {
+    Futures.onComplete(
+        client.members(address, MembersRequest.getDefaultInstance()), (response, failure) -> {
           if (failure != null) {
             LOG.debug(
                 "a placement driver did not report its feature level: pd={}", member, failure);

@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.quorate.api.Internal;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.RaftFrame;
@@ -23,9 +24,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps a PD or a server that has lost its data from creating a second cluster at the address of the first. Its directory
- * cannot tell it from a new one, but the members and stores of the first cluster keep calling. So it listens for a
- * while before it creates a cluster, and creates none if one of them has called. Thread-safe; never blocks.
+ * Keeps a PD or a server that has lost its data from creating a second cluster at the address of
+ * the first. Its directory cannot tell it from a new one, but the members and stores of the first
+ * cluster keep calling. So it listens for a while before it creates a cluster, and creates none if
+ * one of them has called. Thread-safe; never blocks.
  *
  * @hidden
  */
@@ -55,8 +57,9 @@ public final class FoundingGuard {
   }
 
   /**
-   * Starts the delay once the process has served a call of its own. A new JVM on a busy machine needs longer than the delay for its first
-   * call. A process that cannot reach its own address starts the delay anyway.
+   * Starts the delay once the process has served a call of its own. A new JVM on a busy machine
+   * needs longer than the delay for its first call. A process that cannot reach its own address
+   * starts the delay anyway.
    */
   public void onListening(Supplier<CompletableFuture<?>> selfCall) {
     if (!delay.isZero()) {
@@ -65,7 +68,7 @@ public final class FoundingGuard {
   }
 
   private void callSelf(Supplier<CompletableFuture<?>> selfCall, int attempts) {
-    var unused = selfCall.get().whenComplete((response, failure) -> {
+    Futures.onComplete(selfCall.get(), (response, failure) -> {
       if (attempts > 1
           && failure != null
           && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
@@ -77,8 +80,9 @@ public final class FoundingGuard {
   }
 
   /**
-   * Returns whether a cluster may be created now, and reports a refusal if it never may. Of a PD group, only a leader without a
-   * cluster calls this method: any other member may just not have applied its log yet.
+   * Returns whether a cluster may be created now, and reports a refusal if it never may. Of a PD
+   * group, only a leader without a cluster calls this method: any other member may just not have
+   * applied its log yet.
    */
   public boolean permitsFounding() {
     if (delay.isZero()) {
@@ -92,7 +96,10 @@ public final class FoundingGuard {
             .isPresent();
   }
 
-  /** Watches a port at which no store and no PD runs yet. Only the processes of an existing cluster call them. */
+  /**
+   * Watches a port at which no store and no PD runs yet. Only the processes of an existing cluster
+   * call them.
+   */
   public ServerStreamTracer.Factory ofIdlePort() {
     return new ServerStreamTracer.Factory() {
       @Override
@@ -107,7 +114,8 @@ public final class FoundingGuard {
   }
 
   /**
-   * Watches the calls of a running PD member. New stores and the members of its own group call it, too.
+   * Watches the calls of a running PD member. New stores and the members of its own group call it,
+   * too.
    *
    * @param founded whether the member knows its cluster; calls are not inspected then
    */

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Evaluates the health of the cluster on PD's leader, and keeps the result for the heartbeats of the stores. Thread-safe. */
+/**
+ * Evaluates the health of the cluster on PD's leader, and keeps the result for the heartbeats of
+ * the stores. Thread-safe.
+ */
 public final class HealthHost {
   static final Duration PERIOD = Duration.ofSeconds(1);
   private static final StoreHealthReport NOT_EVALUATED = StoreHealthReport.getDefaultInstance();
@@ -68,12 +71,18 @@ public final class HealthHost {
     return report.toBuilder().clearQuota().build();
   }
 
-  /** Reports that a store stops or has closed its stream. Others must not go on saying that they can stop. Never blocks. */
+  /**
+   * Reports that a store stops or has closed its stream. Others must not go on saying that they can
+   * stop. Never blocks.
+   */
   public void storeEnds() {
     refresh.run();
   }
 
-  /** Reports a heartbeat. A store that waits for its first verdict gets it at once, since it is not ready before. Never blocks. */
+  /**
+   * Reports a heartbeat. A store that waits for its first verdict gets it at once, since it is not
+   * ready before. Never blocks.
+   */
   public void onHeartbeat(long store) {
     if (!bootstrapped || !reports.containsKey(store)) {
       refresh.run();

@@ -19,16 +19,19 @@ import java.util.stream.Stream;
  *
  * @param member id of this member
  * @param incarnation random number chosen when the directory was created
- * @param groupName identifies the group in messages between PD members, since the cluster id is known only after the
- *     group has committed it. The members hash it from their initial member list, so groups with different lists reject
- *     each other. A single member chooses it at random. It never changes.
+ * @param groupName identifies the group in messages between PD members, since the cluster id is
+ *     known only after the group has committed it. The members hash it from their initial member
+ *     list, so groups with different lists reject each other. A single member chooses it at random.
+ *     It never changes.
  * @param members ids of the group's voters when the directory was created
- * @param seeded whether the initial Raft state was written; if it is missing afterwards, data was lost
+ * @param seeded whether the initial Raft state was written; if it is missing afterwards, data was
+ *     lost
  * @param cluster cluster id; empty until this member has learned it
  * @param rebuild name of the rebuild for which the directory was created; empty for a new cluster
  * @param joining whether the member must not vote yet, see {@link JoinRule}
  * @param knownVoters other members that this one has seen as voters
- * @param addresses of the members; empty until the group has other members than in the first member list
+ * @param addresses of the members; empty until the group has other members than in the first member
+ *     list
  */
 public record Identity(
     long member,
@@ -116,8 +119,8 @@ public record Identity(
   }
 
   /**
-   * Parses the identity. Rejects a directory of another kind, an unknown format and corrupt data with an error that
-   * says what to do.
+   * Parses the identity. Rejects a directory of another kind, an unknown format and corrupt data
+   * with an error that says what to do.
    */
   static Identity of(Properties properties, String file) {
     String kind = properties.getProperty("kind", "");

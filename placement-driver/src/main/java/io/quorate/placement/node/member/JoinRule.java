@@ -9,13 +9,14 @@ import java.util.Set;
 /**
  * Decides how a PD member with a new data directory becomes a voter. Pure.
  *
- * <p>The directory may replace one that has voted and acknowledged entries. Each majority that included it also included
- * one of any {@code size - majority + 1} other voters. So these know its highest term, and one of them has each entry that it
- * helped to commit.
+ * <p>The directory may replace one that has voted and acknowledged entries. Each majority that
+ * included it also included one of any {@code size - majority + 1} other voters. So these know its
+ * highest term, and one of them has each entry that it helped to commit.
  *
  * @param self id of the member
  * @param size number of voters of the group; a greater number is safe
- * @param rejoin whether the administrator has confirmed that the group exists and that the member has no data
+ * @param rejoin whether the administrator has confirmed that the group exists and that the member
+ *     has no data
  */
 record JoinRule(long self, int size, boolean rejoin) {
   /**
@@ -51,12 +52,20 @@ record JoinRule(long self, int size, boolean rejoin) {
     /** The member was removed from the group. It must stop. */
     record Removed() implements Step {}
 
-    /** The group is new, or the member has never been one of its voters. It has no vote to forget, and does not abstain. */
+    /**
+     * The group is new, or the member has never been one of its voters. It has no vote to forget,
+     * and does not abstain.
+     */
     record Vote() implements Step {}
 
-    /** The member follows leaders from this term on, and votes when its log has reached this position. */
+    /**
+     * The member follows leaders from this term on, and votes when its log has reached this
+     * position.
+     */
     record CatchUp(long term, long index) implements Step {
-      /** An entry of the term also rules out a second vote in it: no candidate of that term has one. */
+      /**
+       * An entry of the term also rules out a second vote in it: no candidate of that term has one.
+       */
       boolean isReachedBy(Report own) {
         return own.logTerm() > term || (own.logTerm() == term && own.logIndex() >= index);
       }

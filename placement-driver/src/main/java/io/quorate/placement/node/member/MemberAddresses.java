@@ -19,8 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Knows the addresses of the PD members. Raft's log has only their ids, and a member needs the addresses before it can apply its
- * log. So the members announce them to each other, and store them in their identity files. Thread-safe; never blocks.
+ * Knows the addresses of the PD members. Raft's log has only their ids, and a member needs the
+ * addresses before it can apply its log. So the members announce them to each other, and store them
+ * in their identity files. Thread-safe; never blocks.
  */
 public final class MemberAddresses {
   private final long self;
@@ -41,7 +42,10 @@ public final class MemberAddresses {
     configured.putIfAbsent(self, address);
   }
 
-  /** Adds members that the leader has listed. A member that has moved must announce itself to a leader that it never knew. */
+  /**
+   * Adds members that the leader has listed. A member that has moved must announce itself to a
+   * leader that it never knew.
+   */
   public void learn(List<MemberStatus> members) {
     members.stream()
         .filter(member -> member.getMemberId() != self)
@@ -54,8 +58,9 @@ public final class MemberAddresses {
   }
 
   /**
-   * Returns the address of a member for clients. It is the client port of its server, unless another member has the same address:
-   * servers on different machines may all advertise a loopback address.
+   * Returns the address of a member for clients. It is the client port of its server, unless
+   * another member has the same address: servers on different machines may all advertise a loopback
+   * address.
    */
   Optional<String> forClients(long member, Membership membership) {
     return clientPort(member)
@@ -104,7 +109,9 @@ public final class MemberAddresses {
     return known;
   }
 
-  /** Returns this member, those of the membership, and those of its member list, which may be newer. */
+  /**
+   * Returns this member, those of the membership, and those of its member list, which may be newer.
+   */
   SortedMap<Long, String> contacts(Membership membership) {
     SortedSet<Long> all = ids(membership);
     all.addAll(configured.keySet());

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the next step of adding or removing a PD member. A new member must be running before it is added, and copies the log
- * as a learner before it votes. No step leaves the group without a live majority. Pure.
+ * Decides the next step of adding or removing a PD member. A new member must be running before it
+ * is added, and copies the log as a learner before it votes. No step leaves the group without a
+ * live majority. Pure.
  *
  * @param members as the leader sees them
  * @param featureLevel of the cluster

@@ -55,7 +55,10 @@ public final class MemberClient {
     return result;
   }
 
-  /** Returns the responses, with their states, of the other members that respond. Blocks until the rest have failed. */
+  /**
+   * Returns the responses, with their states, of the other members that respond. Blocks until the
+   * rest have failed.
+   */
   public SortedMap<Long, MembersResponse> states(long self, Map<Long, String> members) {
     MembersRequest request = MembersRequest.newBuilder().setWithState(true).build();
     Map<Long, CompletableFuture<MembersResponse>> calls = new HashMap<>();

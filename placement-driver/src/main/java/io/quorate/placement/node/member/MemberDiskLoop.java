@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the state of this member's disk and the known addresses to the other PD members, and transfers the leadership while the disk is full. Owned by the
- * node. Uses its own thread; {@link #disks} is thread-safe.
+ * Reports the state of this member's disk and the known addresses to the other PD members, and
+ * transfers the leadership while the disk is full. Owned by the node. Uses its own thread;
+ * {@link #disks} is thread-safe.
  */
 public final class MemberDiskLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDiskLoop.class);
@@ -70,7 +71,8 @@ public final class MemberDiskLoop implements AutoCloseable {
   /**
    * Starts the thread.
    *
-   * @param moveLeadership receives the members with free space while this member's disk is full; must do nothing on a follower
+   * @param moveLeadership receives the members with free space while this member's disk is full;
+   *     must do nothing on a follower
    */
   public void start(Consumer<Set<Long>> moveLeadership) {
     thread

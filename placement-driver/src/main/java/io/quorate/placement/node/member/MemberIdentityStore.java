@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the identity of a PD member in its data directory, and locks the directory against a second process. Blocks on
- * disk I/O. Thread-safe.
+ * Stores the identity of a PD member in its data directory, and locks the directory against a
+ * second process. Blocks on disk I/O. Thread-safe.
  */
 public final class MemberIdentityStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberIdentityStore.class);
@@ -47,7 +47,8 @@ public final class MemberIdentityStore implements AutoCloseable {
    * Locks the directory and reads its identity, or creates one.
    *
    * @param draw returns random numbers for a new identity
-   * @param others returns the responses of the other configured members; called only for a new identity
+   * @param others returns the responses of the other configured members; called only for a new
+   *     identity
    */
   public static MemberIdentityStore open(
       PlacementConfig config, LongSupplier draw, Supplier<Map<Long, MembersResponse>> others) {
@@ -69,7 +70,10 @@ public final class MemberIdentityStore implements AutoCloseable {
     }
   }
 
-  /** Requests the states of the other members, repeatedly if a voter is needed: it may be starting or busy. */
+  /**
+   * Requests the states of the other members, repeatedly if a voter is needed: it may be starting
+   * or busy.
+   */
   private static Map<Long, MembersResponse> awaitVoter(
       PlacementConfig config, Supplier<Map<Long, MembersResponse>> others) {
     long deadlineNanos = System.nanoTime() + VOTER_TIMEOUT.toNanos();

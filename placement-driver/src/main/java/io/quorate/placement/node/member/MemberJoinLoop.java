@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and records the voters
- * and addresses of the group. Owned by the node. Has its own thread, which waits for the other members and the disk. Thread-safe.
+ * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and
+ * records the voters and addresses of the group. Owned by the node. Has its own thread, which waits
+ * for the other members and the disk. Thread-safe.
  */
 public final class MemberJoinLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberJoinLoop.class);
@@ -173,7 +174,10 @@ public final class MemberJoinLoop implements AutoCloseable {
     return new JoinRule(config.memberId(), voters.size(), config.rejoin()).decide(own(), reports);
   }
 
-  /** Otherwise the new members of a list would create a second cluster beside the one that its first member runs. */
+  /**
+   * Otherwise the new members of a list would create a second cluster beside the one that its first
+   * member runs.
+   */
   private void requireSameGroup(long id, MemberState other) {
     if (config.rebuild().isEmpty()
         && NewIdentity.hasGroup(other)

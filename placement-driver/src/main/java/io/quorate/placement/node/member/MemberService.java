@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.concurrent.Futures;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.MemberChangeRule.Step;
@@ -35,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists and changes the members of the PD group on its leader. A request starts at most one step and keeps no state, so any
- * later leader can continue the change. Thread-safe; never blocks.
+ * Lists and changes the members of the PD group on its leader. A request starts at most one step
+ * and keeps no state, so any later leader can continue the change. Thread-safe; never blocks.
  */
 public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MemberService.class);
@@ -85,7 +86,7 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
 
   /** Starts the next step of removing a member, if it is safe. */
   void remove(long id) {
-    var unused = start(rule().remove(id), id);
+    start(rule().remove(id), id);
   }
 
   private MemberChangeRule rule() {
@@ -116,7 +117,7 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
             .thenCompose(leading -> leading
                 ? response.get()
                 : CompletableFuture.completedFuture(refusal.apply(group.notLeader()))));
-    var unused = result.whenComplete((message, failure) -> {
+    Futures.onComplete(result, (message, failure) -> {
       if (failure == null) {
         out.onNext(message);
         out.onCompleted();
@@ -147,9 +148,11 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
     return response.build();
   }
 
-  /** A failed step, such as one that meets the step in progress, is repeated by the next request. */
+  /**
+   * A failed step, such as one that meets the step in progress, is repeated by the next request.
+   */
   private void change(MembershipChange change) {
-    var unused = group.log().change(change).whenComplete((membership, failure) -> {
+    Futures.onComplete(group.log().change(change), (membership, failure) -> {
       if (failure == null) {
         LOG.info("PD group changed: change={} members={}", change, membership);
       } else {
@@ -164,7 +167,7 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
         .filter(other -> voters.contains(other.replica()))
         .max(Comparator.comparingLong(ReplicaProgress::matched))
         .ifPresent(successor -> {
-          var unused = group.log().transferLeadership(successor.replica());
+          Futures.ignore(group.log().transferLeadership(successor.replica()));
         });
   }
 

@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/** Decides to which PD group a new data directory belongs: to the one that a configured member runs, or else to a new one. Pure. */
+/**
+ * Decides to which PD group a new data directory belongs: to the one that a configured member runs,
+ * or else to a new one. Pure.
+ */
 final class NewIdentity {
   private NewIdentity() {}
 
@@ -27,7 +30,8 @@ final class NewIdentity {
    * Returns the identity of a new directory.
    *
    * @param others the responses of the other configured members
-   * @throws PlacementStartException if the member must join a group and none of its voters has responded
+   * @throws PlacementStartException if the member must join a group and none of its voters has
+   *     responded
    */
   static Identity of(PlacementConfig config, Map<Long, MembersResponse> others, LongSupplier draw) {
     if (lacksVoter(config, others)) {
@@ -94,8 +98,8 @@ final class NewIdentity {
   }
 
   /**
-   * Returns the group name of a new directory. A rebuild gets its own name, so members of the lost group cannot join
-   * the rebuilt one.
+   * Returns the group name of a new directory. A rebuild gets its own name, so members of the lost
+   * group cannot join the rebuilt one.
    */
   private static long groupName(PlacementConfig config) {
     Map<Long, String> named = new TreeMap<>(config.members());

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the leadership of a member that stops, or whose disk is full, to another one, so that nobody waits for an election. Owned by
- * {@code PlacementNode}; blocks the thread that calls it.
+ * Gives the leadership of a member that stops, or whose disk is full, to another one, so that
+ * nobody waits for an election. Owned by {@code PlacementNode}; blocks the thread that calls it.
  */
 public final class PlacementHandover {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementHandover.class);
@@ -26,9 +26,7 @@ public final class PlacementHandover {
   private final byte[] probe;
   private final Predicate<ReplicaId> mayLead;
 
-  /**
-   * @param probe an entry without effect; a member that acknowledges it is alive
-   */
+  /** @param probe an entry without effect; a member that acknowledges it is alive */
   PlacementHandover(ReplicatedLog<?> log, byte[] probe) {
     this(log, probe, any -> true);
   }
@@ -45,13 +43,14 @@ public final class PlacementHandover {
   }
 
   /**
-   * Tries one member after the other, starting with the one that has acknowledged most of the log. A member that has
-   * just died may still have the most complete known log. So a probe entry is appended first: only live members
-   * acknowledge it.
+   * Tries one member after the other, starting with the one that has acknowledged most of the log.
+   * A member that has just died may still have the most complete known log. So a probe entry is
+   * appended first: only live members acknowledge it.
    *
    * @param timeout timeout for all members together
    * @param perMember timeout for each member
-   * @return whether another member is the leader as far as this one knows, or this one was not the leader
+   * @return whether another member is the leader as far as this one knows, or this one was not the
+   *     leader
    */
   public boolean run(Duration timeout, Duration perMember) {
     if (!log.leadership().leading()) {
@@ -81,8 +80,7 @@ public final class PlacementHandover {
   /** Waits until a majority has acknowledged the probe entry, or until the timeout. */
   private void probe(Duration atMost) {
     try {
-      var unused =
-          log.propose(probe, log.leadership().term()).get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+      log.propose(probe, log.leadership().term()).get(atMost.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("PD leadership transfer failed: pd={} cause={}", log.self().store(), e.toString());
     } catch (InterruptedException e) {

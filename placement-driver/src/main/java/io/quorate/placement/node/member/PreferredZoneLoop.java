@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Moves PD's leadership to a member in the preferred zone. Owned by the node. Uses its own thread. */
+/**
+ * Moves PD's leadership to a member in the preferred zone. Owned by the node. Uses its own thread.
+ */
 public final class PreferredZoneLoop implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 

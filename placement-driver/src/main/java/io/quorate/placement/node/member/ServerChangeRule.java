@@ -22,7 +22,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Decides the changes of etcd's member API, with etcd's refusals (server/etcdserver/api/membership/cluster.go). Pure.
+ * Decides the changes of etcd's member API, with etcd's refusals
+ * (server/etcdserver/api/membership/cluster.go). Pure.
  *
  * @param cluster as PD's leader lists it, with the recorded servers
  */
@@ -93,7 +94,10 @@ record ServerChangeRule(ListStoresResponse cluster) {
     });
   }
 
-  /** A server that has started stays listed until no Raft group counts on it. A repeated request then no longer finds it. */
+  /**
+   * A server that has started stays listed until no Raft group counts on it. A repeated request
+   * then no longer finds it.
+   */
   Decision remove(long id, Supplier<ClusterHealth> health) {
     return withServer(id, member -> {
       if (member.getRole() == Role.LEAVING) {
@@ -124,9 +128,11 @@ record ServerChangeRule(ListStoresResponse cluster) {
   }
 
   /**
-   * Records a running server. A new store continues the member that has its peer address, or else is a new member with the store's id.
+   * Records a running server. A new store continues the member that has its peer address, or else
+   * is a new member with the store's id.
    *
-   * @param started whether the server has just started, so that its peer URL replaces an updated one
+   * @param started whether the server has just started, so that its peer URL replaces an updated
+   *     one
    */
   Decision register(ServerMember self, boolean started) {
     Optional<ServerMember> known = recorded().stream()
@@ -174,7 +180,10 @@ record ServerChangeRule(ListStoresResponse cluster) {
     return done(now, next);
   }
 
-  /** Returns the table in which the leaving servers that have no store and no PD any more are removed. */
+  /**
+   * Returns the table in which the leaving servers that have no store and no PD any more are
+   * removed.
+   */
   List<ServerMember> withFinishedRemovals() {
     List<ServerMember> next = new ArrayList<>(recorded());
     for (ServerMember server : recorded()) {

@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.health.ClusterHealth;
 import io.quorate.model.Protocol;
@@ -32,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the servers of the cluster on PD's leader, and completes their removals. All state is in the log, so any later leader
- * continues a removal. Thread-safe; never blocks.
+ * Changes the servers of the cluster on PD's leader, and completes their removals. All state is in
+ * the log, so any later leader continues a removal. Thread-safe; never blocks.
  */
 public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     implements AutoCloseable {
@@ -85,7 +86,7 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
             result.getReason());
       } else if (request.hasMoveLeader() && result.hasMember() && !result.getDone()) {
         long to = result.getMember().getPlacementId();
-        var unused = group.log().transferLeadership(new ReplicaId(to, to));
+        Futures.ignore(group.log().transferLeadership(new ReplicaId(to, to)));
       }
       record(
           version,

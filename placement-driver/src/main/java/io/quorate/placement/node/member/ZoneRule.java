@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides to which members PD's leader should hand over for the sake of the preferred zone. A member has no labels: it is in the zone of
- * the store of its server, or else of the stores on its host. Pure.
+ * Decides to which members PD's leader should hand over for the sake of the preferred zone. A
+ * member has no labels: it is in the zone of the store of its server, or else of the stores on its
+ * host. Pure.
  */
 record ZoneRule(String zone, List<StoreStatus> stores) {
   /** A server that keeps restarting must not take the leadership each time. */

@@ -27,7 +27,10 @@ final class RebuildService {
   private static final String AUTHENTICATION_LOST =
       "nothing was changed. Users and roles are lost with the placement data: after the rebuild authentication is off, and every client that reaches the cluster can read and write all keys. Keep clients away, and add --without-authentication";
 
-  /** Store ids are consecutive, and the schedulers index arrays by them. A lost id further above the known ones is a typing error. */
+  /**
+   * Store ids are consecutive, and the schedulers index arrays by them. A lost id further above the
+   * known ones is a typing error.
+   */
   private static final long STORE_ID_DISTANCE_MAX = 10_000;
 
   private final PlacementGroup group;

@@ -31,9 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers regions that lost the majority of their replicas. An administrator decides which stores are lost, and PD's
- * log records it. The other data is only in the leader's memory. The leader requests reports from the surviving stores.
- * It then sends the best survivor of each region the command to continue, until a heartbeat confirms it.
+ * Recovers regions that lost the majority of their replicas. An administrator decides which stores
+ * are lost, and PD's log records it. The other data is only in the leader's memory. The leader
+ * requests reports from the surviving stores. It then sends the best survivor of each region the
+ * command to continue, until a heartbeat confirms it.
  *
  * <p>Active only on the leader. Thread-safe; never blocks.
  */
@@ -111,10 +112,11 @@ public final class RecoveryHost {
   }
 
   /**
-   * Returns the regions that would be recovered if these stores were lost. The first call starts to request reports, so
-   * later calls are more complete.
+   * Returns the regions that would be recovered if these stores were lost. The first call starts to
+   * request reports, so later calls are more complete.
    *
-   * @param lost in addition to stores that were removed permanently; empty: all stores that send no heartbeats
+   * @param lost in addition to stores that were removed permanently; empty: all stores that send no
+   *     heartbeats
    */
   Optional<View> view(Set<StoreId> lost) {
     Optional<ClusterInfo> cluster = group.registry().heard();
@@ -189,8 +191,9 @@ public final class RecoveryHost {
   }
 
   /**
-   * Returns whether a store was given up, replaced or named as lost in a rebuild. Regions without a leader may then be
-   * known only from reports, and the first request of an administrator must already show them.
+   * Returns whether a store was given up, replaced or named as lost in a rebuild. Regions without a
+   * leader may then be known only from reports, and the first request of an administrator must
+   * already show them.
    */
   private boolean hasLostStores() {
     return group.image().stores().values().stream()

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the recovery API of PD's leader: checks the envelopes and passes the requests on. Runs on gRPC's threads;
- * never blocks.
+ * Serves the recovery API of PD's leader: checks the envelopes and passes the requests on. Runs on
+ * gRPC's threads; never blocks.
  */
 public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryService.class);
@@ -98,8 +98,8 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
   }
 
   /**
-   * Proposes the next record until the stores are completely removed. An interrupted removal continues with the same
-   * request.
+   * Proposes the next record until the stores are completely removed. An interrupted removal
+   * continues with the same request.
    */
   private void giveUp(Set<StoreId> lost, StreamObserver<RecoveryResponse> out) {
     Optional<PlacementRecord> next = lost.stream()

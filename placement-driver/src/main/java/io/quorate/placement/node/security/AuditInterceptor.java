@@ -14,7 +14,10 @@ import io.quorate.namespace.Selection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a line for each request that changed the cluster, or tried to: who, from where, what and with which result. Thread-safe. */
+/**
+ * Writes a line for each request that changed the cluster, or tried to: who, from where, what and
+ * with which result. Thread-safe.
+ */
 public final class AuditInterceptor implements ServerInterceptor {
   private final Consumer<String> log;
 

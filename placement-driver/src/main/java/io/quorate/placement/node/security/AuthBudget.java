@@ -7,7 +7,10 @@ import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.proto.AdministerRequest;
 import java.util.Optional;
 
-/** Keeps the users, roles and permissions of all namespaces together within a part of PD's heap. Immutable. */
+/**
+ * Keeps the users, roles and permissions of all namespaces together within a part of PD's heap.
+ * Immutable.
+ */
 record AuthBudget(long maxBytes) {
   /** Each change copies the rules of its namespace, and a snapshot encodes all of them. */
   private static final int HEAP_PARTS = 16;
@@ -19,7 +22,10 @@ record AuthBudget(long maxBytes) {
     return new AuthBudget(Runtime.getRuntime().maxMemory() / HEAP_PARTS);
   }
 
-  /** Returns why a change is refused. Tenants leave a quarter to {@code default}. A change that adds nothing always passes. */
+  /**
+   * Returns why a change is refused. Tenants leave a quarter to {@code default}. A change that adds
+   * nothing always passes.
+   */
   Optional<String> refusal(ClusterImage cluster, int namespace, AdministerRequest change) {
     AuthImage before = cluster.in(namespace).auth();
     long after = AuthChange.apply(before, change).image().bytes();

@@ -12,6 +12,7 @@ import io.quorate.auth.Principal;
 import io.quorate.auth.ProvisionalKey;
 import io.quorate.auth.Role;
 import io.quorate.auth.User;
+import io.quorate.concurrent.Futures;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeAuth;
@@ -38,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves requests for users, roles and tokens on PD's leader. Runs on the threads of gRPC, the Raft log and the {@link
- * PasswordHost}; never blocks.
+ * Serves requests for users, roles and tokens on PD's leader. Runs on the threads of gRPC, the Raft
+ * log and the {@link PasswordHost}; never blocks.
  */
 public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   private static final String NEEDS_KEY =
@@ -67,7 +68,10 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     this.logins = new LoginHost(this.key, this::confirmKey, passwords, tokenTtl);
   }
 
-  /** Returns whether all processes have the key. A provisional one is confirmed if its server is the whole cluster, with one write to disk. */
+  /**
+   * Returns whether all processes have the key. A provisional one is confirmed if its server is the
+   * whole cluster, with one write to disk.
+   */
   private boolean confirmKey() {
     if (key == null || !ProvisionalKey.isUnconfirmed(key)) {
       return key != null;
@@ -89,7 +93,10 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     out.onCompleted();
   }
 
-  /** Passes on the state of the call's namespace from a leader that was confirmed after the request arrived. */
+  /**
+   * Passes on the state of the call's namespace from a leader that was confirmed after the request
+   * arrived.
+   */
   private void confirmed(
       Envelope envelope, Consumer<PlacementError> refuse, Consumer<ClusterImage> found) {
     int namespace = Selection.current().namespace();
@@ -120,8 +127,8 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
         request.getEnvelope(),
         error -> respond(out, LogInResponse.newBuilder().setError(error).build()),
         own -> {
-          var unused =
-              logins.logIn(login, group.image()).thenAccept(response -> respond(out, response));
+          Futures.ignore(
+              logins.logIn(login, group.image()).thenAccept(response -> respond(out, response)));
         });
   }
 
@@ -165,7 +172,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     } else if (request.hasEnable() && !confirmKey()) {
       respond(out, refused(NEEDS_KEY));
     } else {
-      var unused = withHash(namespace, request).whenComplete((change, failure) -> {
+      Futures.onComplete(withHash(namespace, request), (change, failure) -> {
         if (failure != null) {
           respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
         } else if (change == null) {
@@ -235,8 +242,8 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   }
 
   /**
-   * Returns the change for the log: passwords are hashed, and fields of the transport are removed. The result is null
-   * if a password is too long.
+   * Returns the change for the log: passwords are hashed, and fields of the transport are removed.
+   * The result is null if a password is too long.
    */
   private CompletableFuture<@Nullable AdministerRequest> withHash(
       int namespace, AdministerRequest request) {
@@ -321,6 +328,6 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   /** Responds after all processes have stopped using the previous users and roles. */
   private void acknowledgeLater(AdministerResponse done, StreamObserver<AdministerResponse> out) {
-    var unused = passwords.timer().after(AuthLease.ACK_AFTER, () -> respond(out, done));
+    passwords.timer().after(AuthLease.ACK_AFTER, () -> respond(out, done));
   }
 }

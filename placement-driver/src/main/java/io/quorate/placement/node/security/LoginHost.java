@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the passwords of logins, and issues tokens. Runs on the threads of gRPC and the {@link PasswordHost}; never blocks. */
+/**
+ * Checks the passwords of logins, and issues tokens. Runs on the threads of gRPC and the
+ * {@link PasswordHost}; never blocks.
+ */
 final class LoginHost {
   private static final int ORIGIN_CHARS_MAX = 100;
 

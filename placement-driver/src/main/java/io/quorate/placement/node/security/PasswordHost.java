@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.PasswordHashes;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import java.util.function.Supplier;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow by design. Imported hashes of a higher cost than usual have a thread of their
- * own, so that no other login waits for them. Thread-safe.
+ * Hashes and checks passwords with bcrypt, which is slow by design. Imported hashes of a higher
+ * cost than usual have a thread of their own, so that no other login waits for them. Thread-safe.
  */
 public final class PasswordHost implements AutoCloseable {
   /** bcrypt ignores all further bytes. */
@@ -46,7 +47,7 @@ public final class PasswordHost implements AutoCloseable {
       CompletableFuture<T> result = new CompletableFuture<>();
       Job job = new Job(
           () -> {
-            var unused = result.completeAsync(work, Runnable::run);
+            Futures.ignore(result.completeAsync(work, Runnable::run));
           },
           result);
       add(namespace, client, job)
@@ -86,8 +87,8 @@ public final class PasswordHost implements AutoCloseable {
   }
 
   /**
-   * Returns the hash of a password. Fails with {@link Busy} if the queue is full, and with {@link IllegalArgumentException} if the
-   * password is too long.
+   * Returns the hash of a password. Fails with {@link Busy} if the queue is full, and with
+   * {@link IllegalArgumentException} if the password is too long.
    */
   public CompletableFuture<String> hash(int namespace, String password) {
     // No client that logs in has this address.

@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Passwords that wait to be hashed. Namespaces take turns, and so do the clients of each. Every client can try logins in every
- * namespace whose name it knows, so a full queue drops a password of the client with the most. Not thread-safe.
+ * Passwords that wait to be hashed. Namespaces take turns, and so do the clients of each. Every
+ * client can try logins in every namespace whose name it knows, so a full queue drops a password of
+ * the client with the most. Not thread-safe.
  */
 final class PasswordQueue<T> {
   /** Maximum number of passwords of a namespace. */

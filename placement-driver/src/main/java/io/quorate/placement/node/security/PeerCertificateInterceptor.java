@@ -8,7 +8,10 @@ import io.grpc.Status;
 import io.quorate.auth.ConnectionAccess;
 import java.util.Optional;
 
-/** Admits the requests of stores and PD members only on connections that a peer port would accept. Stateless. */
+/**
+ * Admits the requests of stores and PD members only on connections that a peer port would accept.
+ * Stateless.
+ */
 public final class PeerCertificateInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(

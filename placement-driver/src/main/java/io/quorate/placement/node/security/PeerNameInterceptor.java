@@ -9,8 +9,8 @@ import io.quorate.auth.CertificateNames;
 import java.util.Set;
 
 /**
- * Admits the requests of cluster processes only from certificates with an allowed common name. The TLS handshake cannot
- * check this, because clients use the same port. Thread-safe.
+ * Admits the requests of cluster processes only from certificates with an allowed common name. The
+ * TLS handshake cannot check this, because clients use the same port. Thread-safe.
  */
 public final class PeerNameInterceptor implements ServerInterceptor {
   private static final Status NOT_ALLOWED = Status.UNAUTHENTICATED.withDescription(

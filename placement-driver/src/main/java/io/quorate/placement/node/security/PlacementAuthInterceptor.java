@@ -32,11 +32,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Checks the caller's permissions for each request to PD. Selects its namespace. Methods that are not listed
- * require an operator. Thread-safe.
+ * Checks the caller's permissions for each request to PD. Selects its namespace. Methods that are
+ * not listed require an operator. Thread-safe.
  *
- * <p>Streams are checked with every message. So a stream that was opened before authentication was enabled ends at its
- * next message.
+ * <p>Streams are checked with every message. So a stream that was opened before authentication was
+ * enabled ends at its next message.
  */
 public final class PlacementAuthInterceptor implements ServerInterceptor {
   /** Callers that may use a method. */
@@ -122,7 +122,10 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
         || LEVELS.get(method.getFullMethodName()) == Level.SYSTEM;
   }
 
-  /** Returns whether only stores and PD members call the method. A gateway reads the rules as a client. */
+  /**
+   * Returns whether only stores and PD members call the method. A gateway reads the rules as a
+   * client.
+   */
   public static boolean isForPeers(MethodDescriptor<?, ?> method) {
     return isForClusterProcesses(method)
         && !method

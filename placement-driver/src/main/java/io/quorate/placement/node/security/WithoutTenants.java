@@ -5,7 +5,10 @@ import io.grpc.ServerCall;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreStatus;
 
-/** Removes the busiest users and the memory of namespaces from a listing of stores, for a caller that may not list users. */
+/**
+ * Removes the busiest users and the memory of namespaces from a listing of stores, for a caller
+ * that may not list users.
+ */
 final class WithoutTenants<Q, A> extends SimpleForwardingServerCall<Q, A> {
   WithoutTenants(ServerCall<Q, A> listing) {
     super(listing);

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the calls of PD from the connection's event loop to PD's threads. Raft messages and revision requests stay on the event loop,
- * because they are short and frequent. Thread-safe.
+ * Moves the calls of PD from the connection's event loop to PD's threads. Raft messages and
+ * revision requests stay on the event loop, because they are short and frequent. Thread-safe.
  */
 public final class CallThreads implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);
@@ -45,7 +45,10 @@ public final class CallThreads implements ServerInterceptor {
     return moved;
   }
 
-  /** Delivers the events of one call in order. The service requests one message at a time, which bounds the queue. */
+  /**
+   * Delivers the events of one call in order. The service requests one message at a time, which
+   * bounds the queue.
+   */
   private final class MovedListener<Q> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, ?> call;
     private final Context context = Context.current();

@@ -5,8 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.placement.registry.ReplySink;
 
 /**
- * The sending side of a gRPC stream. Thread-safe, unlike gRPC's observer. It reads the next message only while the
- * receiver keeps up, so the memory for a client that never reads is bounded.
+ * The sending side of a gRPC stream. Thread-safe, unlike gRPC's observer. It reads the next message
+ * only while the receiver keeps up, so the memory for a client that never reads is bounded.
  *
  * @param <T> type of the sent messages
  */
@@ -32,7 +32,9 @@ class GrpcSink<T> implements ReplySink<T> {
     out.request(1);
   }
 
-  /** Must be called after each received message. Requests the next one when the receiver keeps up. */
+  /**
+   * Must be called after each received message. Requests the next one when the receiver keeps up.
+   */
   final void requestNext() {
     synchronized (this) {
       if (!out.isReady()) {

@@ -78,7 +78,10 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
     requestNext();
   }
 
-  /** Adds PD's wall clock to every response, so that a store can detect a wrong clock, and the store's health. */
+  /**
+   * Adds PD's wall clock to every response, so that a store can detect a wrong clock, and the
+   * store's health.
+   */
   @Override
   public synchronized void send(HeartbeatResponse response) {
     super.send(response.toBuilder()

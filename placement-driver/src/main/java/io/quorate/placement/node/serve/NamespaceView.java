@@ -22,7 +22,10 @@ import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.util.List;
 
-/** The regions and stores as the clients of one namespace see them. Created for one call. Thread-safe. */
+/**
+ * The regions and stores as the clients of one namespace see them. Created for one call.
+ * Thread-safe.
+ */
 final class NamespaceView {
   private final PlacementGroup group;
   private final KeyMapping keys;
@@ -77,7 +80,10 @@ final class NamespaceView {
         .toList();
   }
 
-  /** Adds the stores. Another namespace than {@code default} learns only what concerns its own requests. */
+  /**
+   * Adds the stores. Another namespace than {@code default} learns only what concerns its own
+   * requests.
+   */
   void list(
       List<StoreStatus> stores,
       List<MemberDisk> disks,

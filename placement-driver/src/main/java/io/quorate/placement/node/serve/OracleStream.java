@@ -25,7 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Revision request stream of one store or client. gRPC calls it on one thread at a time; any thread may send responses.
+ * Revision request stream of one store or client. gRPC calls it on one thread at a time; any thread
+ * may send responses.
  */
 final class OracleStream extends GrpcSink<OracleResponse>
     implements StreamObserver<OracleRequest>, OracleSink {
@@ -36,7 +37,10 @@ final class OracleStream extends GrpcSink<OracleResponse>
   private final boolean mayWitness;
   private final BooleanSupplier operator;
   private final KnownGateways gateways;
-  /** Absent for the processes of the cluster, which batch the requests of their clients, and in {@code default}. */
+  /**
+   * Absent for the processes of the cluster, which batch the requests of their clients, and in
+   * {@code default}.
+   */
   private final Optional<TenantRevisions> share;
 
   private volatile boolean withNamespaces;
@@ -45,7 +49,10 @@ final class OracleStream extends GrpcSink<OracleResponse>
   @GuardedBy("this")
   private @Nullable NamespaceTable sent;
 
-  /** @param keyed whether PD has a cluster key; without one, every caller in {@code default} may also send Raft messages */
+  /**
+   * @param keyed whether PD has a cluster key; without one, every caller in {@code default} may
+   *     also send Raft messages
+   */
   OracleStream(
       ServerCallStreamObserver<OracleResponse> out,
       OracleHost oracle,
@@ -102,7 +109,10 @@ final class OracleStream extends GrpcSink<OracleResponse>
     return Envelopes.refusalOfStore(request.getEnvelope(), now);
   }
 
-  /** Takes places in the oracle's queue, which the responses release. The stores need the same queue for every write. */
+  /**
+   * Takes places in the oracle's queue, which the responses release. The stores need the same queue
+   * for every write.
+   */
   private Optional<PlacementError> refusalToTenant(OracleRequest request) {
     if (share.isEmpty()) {
       return Optional.empty();

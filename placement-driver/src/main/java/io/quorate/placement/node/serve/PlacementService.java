@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Callers;
 import io.quorate.auth.Principal;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.placement.cluster.AllocateIds;
@@ -49,8 +50,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves PD's API for stores and clients: checks the envelopes and passes the requests on. Runs on gRPC's threads;
- * never blocks.
+ * Serves PD's API for stores and clients: checks the envelopes and passes the requests on. Runs on
+ * gRPC's threads; never blocks.
  */
 public final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBase {
   private static final int IDS_PER_REQUEST_MAX = 10_000;
@@ -108,7 +109,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
       respondWithMembers(request, out);
     } else {
       // A client that has lost the leader learns the new one without polling.
-      var unused = group.log().awaitElection().thenRun(() -> respondWithMembers(request, out));
+      Futures.ignore(group.log().awaitElection().thenRun(() -> respondWithMembers(request, out)));
     }
   }
 

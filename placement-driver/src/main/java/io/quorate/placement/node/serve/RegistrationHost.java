@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers stores. A new store can take over the address of a lost one in several steps ({@link AddressClaim}).
- * Thread-safe; never blocks.
+ * Registers stores. A new store can take over the address of a lost one in several steps
+ * ({@link AddressClaim}). Thread-safe; never blocks.
  */
 final class RegistrationHost {
   private static final Logger LOG = LoggerFactory.getLogger(RegistrationHost.class);
@@ -33,9 +33,7 @@ final class RegistrationHost {
   private final PlacementGroup group;
   private final Duration timeout;
 
-  /**
-   * @param timeout time without heartbeats after which a store loses its address to a new store
-   */
+  /** @param timeout time without heartbeats after which a store loses its address to a new store */
   RegistrationHost(PlacementGroup group, Duration timeout) {
     this.group = group;
     this.timeout = timeout;
@@ -111,8 +109,8 @@ final class RegistrationHost {
   }
 
   /**
-   * Returns the error for the new store if a step was rejected. The old store has changed in the meantime, so a retry
-   * may succeed.
+   * Returns the error for the new store if a step was rejected. The old store has changed in the
+   * meantime, so a retry may succeed.
    */
   private static PlacementError retriable(PlacementError error) {
     return switch (error.getCode()) {

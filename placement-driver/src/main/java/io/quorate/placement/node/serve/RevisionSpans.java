@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes spans of the revision requests on one stream, one below the span of each traced request that waits for the response. Thread-safe.
+ * Makes spans of the revision requests on one stream, one below the span of each traced request
+ * that waits for the response. Thread-safe.
  */
 final class RevisionSpans {
   private static final String NAME = "quorate pd revisions";
@@ -24,7 +25,10 @@ final class RevisionSpans {
     this.tracer = tracer;
   }
 
-  /** Begins the spans of the requests in one message. Must be called before the requests are processed. */
+  /**
+   * Begins the spans of the requests in one message. Must be called before the requests are
+   * processed.
+   */
   void begin(List<RevisionRequest> requests) {
     if (tracer == RequestTracer.NONE) {
       return;

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits what the clients of one tenant take from the oracle: places in its queue, which the stores need for every write, and
- * revisions, which all namespaces draw from one counter. Callers pass the time. Thread-safe.
+ * Limits what the clients of one tenant take from the oracle: places in its queue, which the stores
+ * need for every write, and revisions, which all namespaces draw from one counter. Callers pass the
+ * time. Thread-safe.
  */
 final class TenantRevisions {
   /** A tenant may fill one of this many parts of the queue. */
@@ -29,7 +30,10 @@ final class TenantRevisions {
     this.places = new TenantShares(Math.max(2, limits.waitingAsksMax() / QUEUE_PARTS));
   }
 
-  /** Returns whether the requests may enter the queue. If so, each must be {@linkplain #release released}. */
+  /**
+   * Returns whether the requests may enter the queue. If so, each must be {@linkplain #release
+   * released}.
+   */
   boolean admit(int namespace, List<RevisionRequest> requests, long nowNanos) {
     long revisions = requests.stream()
         .mapToLong(one -> Integer.toUnsignedLong(one.getCount()))

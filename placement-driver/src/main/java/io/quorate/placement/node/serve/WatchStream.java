@@ -4,7 +4,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.proto.RegionsChanged;
 
-/** Stream of one watcher of the region map. gRPC calls it on one thread at a time; any thread may send messages. */
+/**
+ * Stream of one watcher of the region map. gRPC calls it on one thread at a time; any thread may
+ * send messages.
+ */
 final class WatchStream extends GrpcSink<RegionsChanged> {
   private final RegistryHost registry;
   private final NamespaceView view;

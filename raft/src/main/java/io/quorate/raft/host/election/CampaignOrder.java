@@ -9,7 +9,8 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * Decides when each replica starts a pre-vote after the leader's store has failed, and how long it waits for an election. Immutable.
+ * Decides when each replica starts a pre-vote after the leader's store has failed, and how long it
+ * waits for an election. Immutable.
  *
  * @param roundTripMillis the measured time to the farthest voter
  */
@@ -52,7 +53,10 @@ public record CampaignOrder(long roundTripMillis) {
     return LOCAL_ELECTION_MILLIS + 2 * roundTripMillis;
   }
 
-  /** Returns whether a follower whose election timeout has passed still waits, because the timeout is too short for the distance. */
+  /**
+   * Returns whether a follower whose election timeout has passed still waits, because the timeout
+   * is too short for the distance.
+   */
   public boolean waitsForDistantLeader(long silentMillis, long timeoutMillis) {
     return silentMillis >= timeoutMillis
         && silentMillis < ROUND_TRIPS_PER_TIMEOUT * roundTripMillis;
@@ -61,8 +65,10 @@ public record CampaignOrder(long roundTripMillis) {
   /**
    * Decides what a replica does at its turn.
    *
-   * @param place of the replica in the order; it keeps two candidates with a split vote from starting again together
-   * @param electingMillis time since this replica became a candidate or supported another one; empty if it did neither
+   * @param place of the replica in the order; it keeps two candidates with a split vote from
+   *     starting again together
+   * @param electingMillis time since this replica became a candidate or supported another one;
+   *     empty if it did neither
    * @param waitedMillis time since the failure
    */
   public Step step(int place, OptionalLong electingMillis, long waitedMillis) {
@@ -76,15 +82,16 @@ public record CampaignOrder(long roundTripMillis) {
   }
 
   /**
-   * Returns whether a replica refuses the pre-votes of others whose logs are no longer than its own. Two pre-votes that cross
-   * would both succeed, and split the vote.
+   * Returns whether a replica refuses the pre-votes of others whose logs are no longer than its
+   * own. Two pre-votes that cross would both succeed, and split the vote.
    */
   public boolean refusesPreVotes(int place, long waitedMillis) {
     return place == 0 && waitedMillis < electionMillis();
   }
 
   /**
-   * Returns whether a replica that has just refused a candidate starts a pre-vote without waiting for its turn.
+   * Returns whether a replica that has just refused a candidate starts a pre-vote without waiting
+   * for its turn.
    *
    * @param preVoteMillis time since its own last pre-vote
    * @param electingMillis see {@link #step}
@@ -95,8 +102,8 @@ public record CampaignOrder(long roundTripMillis) {
   }
 
   /**
-   * Returns the factor for a replica's election timeouts. An election needs several syncs in a row. If they take longer than the
-   * timeout, each election would be interrupted by the next one.
+   * Returns the factor for a replica's election timeouts. An election needs several syncs in a row.
+   * If they take longer than the timeout, each election would be interrupted by the next one.
    *
    * @param terms that have begun since the replica last knew a leader. Failed pre-votes begin none
    */
@@ -105,8 +112,9 @@ public record CampaignOrder(long roundTripMillis) {
   }
 
   /**
-   * Returns the place of a replica in the order, from 0; empty if it cannot be elected. All replicas of a group compute the same
-   * order. The order differs between groups, so that their leaders are spread over the stores.
+   * Returns the place of a replica in the order, from 0; empty if it cannot be elected. All
+   * replicas of a group compute the same order. The order differs between groups, so that their
+   * leaders are spread over the stores.
    */
   public static OptionalInt place(
       GroupId group, List<ReplicaId> voters, long lostStore, ReplicaId self) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * A replica's view of its group's leader, for reads without a lock. The group's apply stage updates it in the order of
- * jraft's reports.
+ * A replica's view of its group's leader, for reads without a lock. The group's apply stage updates
+ * it in the order of jraft's reports.
  */
 public final class LeadershipView {
   private final ReplicaId self;

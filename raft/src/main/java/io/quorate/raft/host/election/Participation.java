@@ -1,10 +1,11 @@
 package io.quorate.raft.host.election;
 
 /**
- * Limits the part that the replicas of a host take in their groups. To the other replicas, a limited one looks like one that
- * is down. Thread-safe.
+ * Limits the part that the replicas of a host take in their groups. To the other replicas, a
+ * limited one looks like one that is down. Thread-safe.
  *
- * <p>The limits apply to messages and not to jraft's nodes, because a node may hold its lock while it waits for the disk.
+ * <p>The limits apply to messages and not to jraft's nodes, because a node may hold its lock while
+ * it waits for the disk.
  */
 public final class Participation {
   private volatile boolean stalled;

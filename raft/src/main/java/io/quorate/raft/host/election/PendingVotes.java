@@ -9,9 +9,10 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Keeps vote requests that arrived before their replica exists. After a split, one store creates its replica of the new
- * group first and requests votes. The other stores create theirs a moment later. If they rejected the request, the
- * candidate would have to wait for an election timeout. Thread-safe.
+ * Keeps vote requests that arrived before their replica exists. After a split, one store creates
+ * its replica of the new group first and requests votes. The other stores create theirs a moment
+ * later. If they rejected the request, the candidate would have to wait for an election timeout.
+ * Thread-safe.
  */
 public final class PendingVotes {
   /** Receives a request when its replica exists. */

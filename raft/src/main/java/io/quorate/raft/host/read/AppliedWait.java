@@ -25,8 +25,8 @@ public final class AppliedWait {
   }
 
   /**
-   * Calls the waiter with true when the index is applied, immediately if it already is. Calls it with false if the
-   * group ends first.
+   * Calls the waiter with true when the index is applied, immediately if it already is. Calls it
+   * with false if the group ends first.
    */
   public void await(long index, Consumer<Boolean> waiter) {
     boolean now;

@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Starts the ReadIndex rounds of a store's groups together: one check of leadership is in progress at a time, and all reads that
- * arrive meanwhile, of any group, share the next one. Owned by the host. Thread-safe.
+ * Starts the ReadIndex rounds of a store's groups together: one check of leadership is in progress
+ * at a time, and all reads that arrive meanwhile, of any group, share the next one. Owned by the
+ * host. Thread-safe.
  */
 /*
  * Without it each group would start a round as soon as it had a read. The rounds of many groups then drift apart, and each message
@@ -25,7 +26,10 @@ public final class LeadershipChecks {
 
   /** The reads of one group. */
   interface Rounds {
-    /** Starts a round for the reads that wait. Returns whether it did; the group then reports the round's end, perhaps at once. */
+    /**
+     * Starts a round for the reads that wait. Returns whether it did; the group then reports the
+     * round's end, perhaps at once.
+     */
     boolean start();
   }
 

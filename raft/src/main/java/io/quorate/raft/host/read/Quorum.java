@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Determines majorities of one set of voters, or of both sets during a joint configuration (Raft paper, 6).
+ * Determines majorities of one set of voters, or of both sets during a joint configuration (Raft
+ * paper, 6).
  *
  * @param sets none of them is empty
  */
@@ -33,7 +34,10 @@ public record Quorum(List<List<ReplicaId>> sets) {
         .collect(Collectors.toSet()));
   }
 
-  /** Returns whether there are witnesses, and each has seen this term and is a majority together with the leader. */
+  /**
+   * Returns whether there are witnesses, and each has seen this term and is a majority together
+   * with the leader.
+   */
   public boolean isConfirmedByEach(Set<Witness> witnesses, ReplicaId leader, long term) {
     for (Witness witness : witnesses) {
       if (witness.term() != term
@@ -52,7 +56,10 @@ public record Quorum(List<List<ReplicaId>> sets) {
             .anyMatch(voters -> (voters.size() - count(voters, no)) * 2 <= voters.size());
   }
 
-  /** Returns the first voters of the order that complete a majority together with the confirmed ones. */
+  /**
+   * Returns the first voters of the order that complete a majority together with the confirmed
+   * ones.
+   */
   List<ReplicaId> missing(Set<ReplicaId> confirmed, List<ReplicaId> order) {
     Set<ReplicaId> yes = new HashSet<>(confirmed);
     List<ReplicaId> chosen = new ArrayList<>();

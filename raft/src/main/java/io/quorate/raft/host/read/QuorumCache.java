@@ -7,7 +7,9 @@ import io.quorate.raft.storage.PeerIds;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts the newest configuration of a log into voters, once for each configuration. Thread-safe. */
+/**
+ * Converts the newest configuration of a log into voters, once for each configuration. Thread-safe.
+ */
 public final class QuorumCache {
   private final PeerIds peers;
   private volatile Known known =

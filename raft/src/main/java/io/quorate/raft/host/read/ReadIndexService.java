@@ -24,24 +24,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group's read barrier (Raft dissertation 6.4), in place of jraft's. {@link LeadershipChecks} starts the rounds of all groups of
- * a store together, so that they share messages. Owned by the group; asked from any thread, answered on raft's threads.
+ * One group's read barrier (Raft dissertation 6.4), in place of jraft's. {@link LeadershipChecks}
+ * starts the rounds of all groups of a store together, so that they share messages. Owned by the
+ * group; asked from any thread, answered on raft's threads.
  *
- * <p>A round of the leader of term T starts after the reads that it serves have arrived. It reads the commit index.
- * Then it asks each voter, including itself, "do you know a later term than T?". Suppose a majority answers no (a
- * majority of both sets during a joint configuration). Then no leader of a later term existed when the reads arrived.
- * Such a leader would need a vote from one of these voters, and the voter had not given it yet. A vote counts from
- * before it becomes durable, and therefore from before any other replica knows it ({@link
- * io.quorate.raft.storage.SharedMetaStorage#promisedTerm}). So everything that was committed when the reads arrived was
- * committed in T or earlier. Entries committed before T are in this leader's log before its own first entry (Leader
- * Completeness, Raft paper, 5.4.3). That entry is committed and applied, since the replica would not be {@code leading}
- * otherwise. Entries committed in T were committed by this replica, up to the commit index that the round has read.
+ * <p>A round of the leader of term T starts after the reads that it serves have arrived. It reads
+ * the commit index. Then it asks each voter, including itself, "do you know a later term than T?".
+ * Suppose a majority answers no (a majority of both sets during a joint configuration). Then no
+ * leader of a later term existed when the reads arrived. Such a leader would need a vote from one
+ * of these voters, and the voter had not given it yet. A vote counts from before it becomes
+ * durable, and therefore from before any other replica knows it
+ * ({@link io.quorate.raft.storage.SharedMetaStorage#promisedTerm}). So everything that was
+ * committed when the reads arrived was committed in T or earlier. Entries committed before T are in
+ * this leader's log before its own first entry (Leader Completeness, Raft paper, 5.4.3). That entry
+ * is committed and applied, since the replica would not be {@code leading} otherwise. Entries
+ * committed in T were committed by this replica, up to the commit index that the round has read.
  * When this index is applied here, the reads see all of them.
  *
- * <p>No clock is involved. A leader may be paused (SIGSTOP) and replaced, and then process answers from before the
- * pause. These answers still prove the same. The reads of this round were pending all the time, so it is correct to
- * serve them from the older state. Reads that arrive after the pause start a new round, which the majority rejects. An
- * answer belongs to one round of one stream, and a round to one term; neither is used again (etcd #20418).
+ * <p>No clock is involved. A leader may be paused (SIGSTOP) and replaced, and then process answers
+ * from before the pause. These answers still prove the same. The reads of this round were pending
+ * all the time, so it is correct to serve them from the older state. Reads that arrive after the
+ * pause start a new round, which the majority rejects. An answer belongs to one round of one
+ * stream, and a round to one term; neither is used again (etcd #20418).
  */
 public final class ReadIndexService implements LeadershipChecks.Rounds {
   /** What a round needs to know of its group; looked up when the round starts. */
@@ -70,7 +74,10 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
      */
     void requestConfirmation(ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse);
 
-    /** Returns whether the voter's store has answered the last request of any group, or answers it in time. */
+    /**
+     * Returns whether the voter's store has answered the last request of any group, or answers it
+     * in time.
+     */
     boolean isPrompt(ReplicaId voter);
 
     /** Returns the round-trip time to the voter's store; 0 if it is not known. */
@@ -79,7 +86,10 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     /** Called after all requests of the round were added. */
     void onRoundRequested(List<ReplicaId> voters);
 
-    /** Says whether the group has a round under way, which {@link #expire} must be called for. Called under a lock. */
+    /**
+     * Says whether the group has a round under way, which {@link #expire} must be called for.
+     * Called under a lock.
+     */
     void inProgress(boolean any);
   }
 
@@ -159,8 +169,8 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /**
-   * Serves reads that bring the word of a voter with them. If each such voter is a majority together with this replica, no round is
-   * needed. Otherwise the reads wait for one.
+   * Serves reads that bring the word of a voter with them. If each such voter is a majority
+   * together with this replica, no round is needed. Otherwise the reads wait for one.
    */
   public CompletableFuture<ReadPoint> arrive(Set<Witness> witnesses) {
     long term = group.leadingTerm().orElse(0L);
@@ -183,8 +193,8 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /**
-   * Asks the remaining voters in a round that takes long, and fails it if it was not confirmed in time. Called
-   * periodically during a round.
+   * Asks the remaining voters in a round that takes long, and fails it if it was not confirmed in
+   * time. Called periodically during a round.
    */
   public void expire(long nowNanos) {
     Round late;
@@ -290,7 +300,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     group.inProgress(false);
   }
 
-  /** Must follow every round: reads that arrived during it have no other way into the next check. */
+  /**
+   * Must follow every round: reads that arrived during it have no other way into the next check.
+   */
   private void ended(boolean confirmed) {
     boolean more;
     lock.lock();
@@ -305,7 +317,10 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     checks.ended(this, confirmed);
   }
 
-  /** Every look-up of a round comes after the arrival of its reads. Null where this replica does not lead. */
+  /**
+   * Every look-up of a round comes after the arrival of its reads. Null where this replica does not
+   * lead.
+   */
   private @Nullable Round open(List<CompletableFuture<ReadPoint>> reads) {
     long term = group.leadingTerm().orElse(0L);
     if (term == 0) {
@@ -317,8 +332,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /**
-   * Asks as many voters as a majority needs: each message costs both stores about as much as serving some reads. The nearest
-   * come first. Among equally near ones the order starts after this store, so that all its groups ask the same store, and each store is asked by another one.
+   * Asks as many voters as a majority needs: each message costs both stores about as much as
+   * serving some reads. The nearest come first. Among equally near ones the order starts after this
+   * store, so that all its groups ask the same store, and each store is asked by another one.
    */
   private void requestConfirmation(Round started) {
     List<ReplicaId> others = new ArrayList<>(started.quorum.voters());
@@ -347,7 +363,10 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     requestConfirmation(started, first);
   }
 
-  /** Times below a millisecond are equal, and so are those within a factor of about 1.4. Noise then does not decide. */
+  /**
+   * Times below a millisecond are equal, and so are those within a factor of about 1.4. Noise then
+   * does not decide.
+   */
   private static int distanceClass(long roundTripNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
     return Long.SIZE - Long.numberOfLeadingZeros(millis * millis);

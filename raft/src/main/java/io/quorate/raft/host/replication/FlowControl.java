@@ -10,8 +10,8 @@ import io.quorate.raft.transport.SendWindow;
 import java.util.function.Function;
 
 /**
- * Makes the replicators of a node respect the send windows of their followers' stores. jraft alone limits only the
- * number of requests, to 256 for each follower of each group.
+ * Makes the replicators of a node respect the send windows of their followers' stores. jraft alone
+ * limits only the number of requests, to 256 for each follower of each group.
  */
 public final class FlowControl {
   private FlowControl() {}
@@ -30,7 +30,10 @@ public final class FlowControl {
     }
   }
 
-  /** jraft copies the group's options for each new replicator, and then sets the follower in the copy. */
+  /**
+   * jraft copies the group's options for each new replicator, and then sets the follower in the
+   * copy.
+   */
   private static final class WindowedOptions extends ReplicatorOptions {
     private final Function<PeerId, SendWindow> windows;
 

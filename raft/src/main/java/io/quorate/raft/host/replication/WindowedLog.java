@@ -6,8 +6,9 @@ import io.quorate.raft.transport.SendWindow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as one replicator sees it: it seems to end while the follower's {@link SendWindow} is full. The replicator
- * then waits as for a new entry, and the window wakes it. jraft calls this class under the replicator's lock.
+ * The log as one replicator sees it: it seems to end while the follower's {@link SendWindow} is
+ * full. The replicator then waits as for a new entry, and the window wakes it. jraft calls this
+ * class under the replicator's lock.
  */
 final class WindowedLog extends ForwardingLogManager implements SendWindow.Sender {
   /** The id of a wait for the window. jraft's own ids count up from 1. */

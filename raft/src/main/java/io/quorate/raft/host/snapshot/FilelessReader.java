@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot for which jraft knows only the metadata. It contains no files that jraft would list or copy. jraft closes
- * it.
+ * A snapshot for which jraft knows only the metadata. It contains no files that jraft would list or
+ * copy. jraft closes it.
  */
 public abstract class FilelessReader extends SnapshotReader {
   private final SnapshotMeta meta;

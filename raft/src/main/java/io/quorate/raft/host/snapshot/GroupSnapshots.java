@@ -25,11 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group's snapshots for jraft: the metadata of the last log truncation and, for small state machines, their whole
- * state. Both are in the host's database. The group's stages, its replicators and the installing thread call it.
+ * One group's snapshots for jraft: the metadata of the last log truncation and, for small state
+ * machines, their whole state. Both are in the host's database. The group's stages, its replicators
+ * and the installing thread call it.
  *
- * <p>jraft stops its node if a reader is missing or fails (Replicator.installSnapshot). So these methods never throw
- * once a snapshot exists.
+ * <p>jraft stops its node if a reader is missing or fails (Replicator.installSnapshot). So these
+ * methods never throw once a snapshot exists.
  */
 public final class GroupSnapshots implements SnapshotStorage {
   private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
@@ -127,8 +128,8 @@ public final class GroupSnapshots implements SnapshotStorage {
   }
 
   /**
-   * Saves the metadata and, if there is one, the state. Those of a small state machine are durable when the method
-   * returns. Returns false if this fails.
+   * Saves the metadata and, if there is one, the state. Those of a small state machine are durable
+   * when the method returns. Returns false if this fails.
    */
   boolean save(SnapshotMeta meta, byte @Nullable [] state) {
     return save(SnapshotMetas.toRecord(meta, peers), state);

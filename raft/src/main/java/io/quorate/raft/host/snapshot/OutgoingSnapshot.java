@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot that is offered to other replicas. The state is pinned when a replica needs it, and the files are written
- * at the first download. {@link RangeSnapshotTransfer} owns it and guards the fields that are not private.
+ * A snapshot that is offered to other replicas. The state is pinned when a replica needs it, and
+ * the files are written at the first download. {@link RangeSnapshotTransfer} owns it and guards the
+ * fields that are not private.
  */
 final class OutgoingSnapshot {
   private final GroupId group;

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Downloads one range snapshot from the leader's store for jraft. It runs on the first thread that joins it; the thread
- * of a retry waits for that one. Any thread may cancel it. It never fails with EIO, since jraft would treat this as a
- * disk error and stop the replica permanently.
+ * Downloads one range snapshot from the leader's store for jraft. It runs on the first thread that
+ * joins it; the thread of a retry waits for that one. Any thread may cancel it. It never fails with
+ * EIO, since jraft would treat this as a disk error and stop the replica permanently.
  */
 final class RangeCopier extends SnapshotCopier {
   private static final Logger LOG = LoggerFactory.getLogger(RangeCopier.class);

@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range snapshot that is offered to another replica, or was received and is about to be installed. jraft closes it.
+ * A range snapshot that is offered to another replica, or was received and is about to be
+ * installed. jraft closes it.
  */
 public final class RangeReader extends FilelessReader {
   private final String uri;

@@ -42,18 +42,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers range snapshots between stores: offers the snapshots that replicas need, sends their files within the
- * limits, and downloads them. One per host. Thread-safe.
+ * Transfers range snapshots between stores: offers the snapshots that replicas need, sends their
+ * files within the limits, and downloads them. One per host. Thread-safe.
  *
- * <p>A group's offered snapshot is kept during a download and for some time afterwards, and its log is not truncated
- * above it. A retry with a newer index would cancel the running download, and this could repeat forever.
+ * <p>A group's offered snapshot is kept during a download and for some time afterwards, and its log
+ * is not truncated above it. A retry with a newer index would cancel the running download, and this
+ * could repeat forever.
  *
- * <p>Every group can have an offer, so replicas on a store that is down delay no others. Only few offers keep their files.
+ * <p>Every group can have an offer, so replicas on a store that is down delay no others. Only few
+ * offers keep their files.
  */
 public final class RangeSnapshotTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
   private static final String SCHEME = "quorate-range://";
-  /** Maximum number of snapshots with files, as a multiple of those that can be sent concurrently. */
+  /**
+   * Maximum number of snapshots with files, as a multiple of those that can be sent concurrently.
+   */
   private static final int WRITTEN_PER_SENDING = 2;
 
   private final long store;
@@ -107,8 +111,9 @@ public final class RangeSnapshotTransfer {
   }
 
   /**
-   * Offers a snapshot of the group, or returns the one that is already offered. Never fails, since jraft would stop its
-   * node. If no snapshot can be created now, the returned offer is rejected at the download and requested again.
+   * Offers a snapshot of the group, or returns the one that is already offered. Never fails, since
+   * jraft would stop its node. If no snapshot can be created now, the returned offer is rejected at
+   * the download and requested again.
    *
    * @param newest the group's newest snapshot metadata, read before this call
    * @param asOf creates the metadata for the pinned state
@@ -194,8 +199,8 @@ public final class RangeSnapshotTransfer {
   }
 
   /**
-   * Returns the index after which the group's log must be kept. Considers only snapshots whose download has begun,
-   * since a store that is down must not prevent truncation.
+   * Returns the index after which the group's log must be kept. Considers only snapshots whose
+   * download has begun, since a store that is down must not prevent truncation.
    */
   public Optional<Long> held(GroupId group) {
     lock.lock();
@@ -319,7 +324,10 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  /** Returns the least recently used offers whose files must be deleted. They keep holding their logs until they expire. */
+  /**
+   * Returns the least recently used offers whose files must be deleted. They keep holding their
+   * logs until they expire.
+   */
   private List<OutgoingSnapshot> makeRoom(OutgoingSnapshot next) {
     lock.lock();
     try {

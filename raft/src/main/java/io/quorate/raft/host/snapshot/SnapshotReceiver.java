@@ -38,7 +38,8 @@ final class SnapshotReceiver implements AutoCloseable {
   private long bytes;
 
   /**
-   * @param refusal checks the snapshot's description before any file is accepted; returns the reason for a rejection
+   * @param refusal checks the snapshot's description before any file is accepted; returns the
+   *     reason for a rejection
    */
   SnapshotReceiver(Path directory, Function<byte[], Optional<String>> refusal) {
     this.directory = directory;

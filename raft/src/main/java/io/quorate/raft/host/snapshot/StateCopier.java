@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the state of a small state machine from the leader's store for jraft. It runs on the thread that joins it;
- * another thread may cancel it. It never fails with EIO, since jraft would treat this as a disk error and stop the
- * replica permanently.
+ * Copies the state of a small state machine from the leader's store for jraft. It runs on the
+ * thread that joins it; another thread may cancel it. It never fails with EIO, since jraft would
+ * treat this as a disk error and stop the replica permanently.
  */
 final class StateCopier extends SnapshotCopier {
   private static final Logger LOG = LoggerFactory.getLogger(StateCopier.class);

@@ -23,8 +23,8 @@ public final class StateReader extends FilelessReader {
   }
 
   /**
-   * Returns the whole state. Empty for state machines that persist their own state, and for a seeded group that was
-   * never saved.
+   * Returns the whole state. Empty for state machines that persist their own state, and for a
+   * seeded group that was never saved.
    */
   public Optional<byte[]> state() {
     return state;

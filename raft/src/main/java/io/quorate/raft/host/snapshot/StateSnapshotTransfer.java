@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Transfers the whole state of small state machines between stores, in pieces of jraft's file messages. One per host.
- * Thread-safe. Format: format number (1 byte), CRC-32C of the rest (4), length of the metadata (4), metadata, state.
+ * Transfers the whole state of small state machines between stores, in pieces of jraft's file
+ * messages. One per host. Thread-safe. Format: format number (1 byte), CRC-32C of the rest (4),
+ * length of the metadata (4), metadata, state.
  */
 public final class StateSnapshotTransfer {
   /** A state and its position in the log. */

@@ -1,4 +1,7 @@
-/** Snapshots of a group: jraft's snapshot storage, and the transfer of states and ranges between stores. */
+/**
+ * Snapshots of a group: jraft's snapshot storage, and the transfer of states and ranges between
+ * stores.
+ */
 @Internal
 @NullMarked
 package io.quorate.raft.host.snapshot;

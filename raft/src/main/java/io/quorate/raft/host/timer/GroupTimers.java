@@ -14,9 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of one jraft node, on the host's timer thread. They can be paused while the replica sleeps. Thread-safe. */
+/**
+ * The timers of one jraft node, on the host's timer thread. They can be paused while the replica
+ * sleeps. Thread-safe.
+ */
 public final class GroupTimers {
-  /** jraft requests timers without a reference to the node, so they are stored here while it starts on this thread. */
+  /**
+   * jraft requests timers without a reference to the node, so they are stored here while it starts
+   * on this thread.
+   */
   private static final ThreadLocal<@Nullable GroupTimers> STARTING = new ThreadLocal<>();
 
   private static final long POSTPONE_MILLIS = 200;
@@ -103,7 +109,10 @@ public final class GroupTimers {
     paused = true;
   }
 
-  /** Sends the heartbeats that are due. Timeouts of elections and of the leader's majority occur after the delay at the earliest. */
+  /**
+   * Sends the heartbeats that are due. Timeouts of elections and of the leader's majority occur
+   * after the delay at the earliest.
+   */
   public synchronized void resume(long delayMillis) {
     paused = false;
     timeoutsFromNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
@@ -155,7 +164,10 @@ public final class GroupTimers {
     }
   }
 
-  /** One of jraft's timers for elections, votes and step-downs. It has at most one timeout at a time. */
+  /**
+   * One of jraft's timers for elections, votes and step-downs. It has at most one timeout at a
+   * time.
+   */
   private final class NodeTimer implements Timer {
     private final LongPredicate postpones;
     private volatile @Nullable OneShot latest;

@@ -1,5 +1,6 @@
 package io.quorate.raft.host.timer;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
@@ -17,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All timers of one host's groups. They use one thread, which only finds due tasks, and sleeps while none is due. Thread-safe.
+ * All timers of one host's groups. They use one thread, which only finds due tasks, and sleeps
+ * while none is due. Thread-safe.
  *
- * <p>Due tasks run on shared threads. All tasks that are due together run as one task, so heartbeats of many groups
- * cost one wake-up and are sent in one frame. For the same reason, their delays are rounded to a common interval.
+ * <p>Due tasks run on shared threads. All tasks that are due together run as one task, so
+ * heartbeats of many groups cost one wake-up and are sent in one frame. For the same reason, their
+ * delays are rounded to a common interval.
  */
 public final class HostTimers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostTimers.class);
@@ -43,7 +46,9 @@ public final class HostTimers implements AutoCloseable {
     this.elections = new Due(electionExecutor, 4);
   }
 
-  /** Runs a task periodically on the timer's thread until the host closes. The task must not block. */
+  /**
+   * Runs a task periodically on the timer's thread until the host closes. The task must not block.
+   */
   public void every(long millis, Runnable task) {
     every(() -> millis, task);
   }
@@ -60,7 +65,7 @@ public final class HostTimers implements AutoCloseable {
 
   /** Runs a task once on the election threads. */
   public void later(long millis, Runnable task) {
-    var unused = after(TimeUnit.MILLISECONDS.toNanos(millis), () -> elections.add(task));
+    after(TimeUnit.MILLISECONDS.toNanos(millis), () -> elections.add(task));
   }
 
   /** Runs a task on the election threads now. */
@@ -73,7 +78,11 @@ public final class HostTimers implements AutoCloseable {
     heartbeats.add(task);
   }
 
-  /** Calls {@code due} on the timer's thread after the delay. Has no effect after the host has closed. */
+  /**
+   * Calls {@code due} on the timer's thread after the delay. Has no effect after the host has
+   * closed.
+   */
+  @CanIgnoreReturnValue
   Future<?> after(long nanos, Runnable due) {
     return thread.after(toGrid(nanos), due);
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that runs once. One atomic state decides whether it runs or is cancelled, because jraft relies on the result
- * of {@link #cancel}. Thread-safe.
+ * A task that runs once. One atomic state decides whether it runs or is cancelled, because jraft
+ * relies on the result of {@link #cancel}. Thread-safe.
  */
 final class OneShot implements ScheduledFuture<Object>, Runnable {
   private static final int WAITING = 0;

@@ -89,8 +89,8 @@ class LeadershipChecksTest {
   }
 
   /**
-   * Closed-loop clients of many groups, in virtual time. They begin one by one, so that no two requests arrive together, and the
-   * load must still end up in few checks.
+   * Closed-loop clients of many groups, in virtual time. They begin one by one, so that no two
+   * requests arrive together, and the load must still end up in few checks.
    */
   @Test
   void checksServeManyReadsWhateverTheLoadWasBefore() {

@@ -2,6 +2,7 @@ package io.quorate.raft.host.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.proto.GroupTerm;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogException;
@@ -65,7 +66,7 @@ class ReadIndexServiceTest {
   void theNearestVoterIsChosenAndIsLateOnlyAfterItsRoundTrips() {
     group.micros.putAll(Map.of(TWO, 160_000L, THREE, 100_000L));
     long before = System.nanoTime();
-    var unused = readIndexService.arrive();
+    Futures.ignore(readIndexService.arrive());
     long after = System.nanoTime();
     readIndexService.expire(before + TimeUnit.MILLISECONDS.toNanos(219));
     assertThat(group.queries).containsOnlyKeys(THREE);
@@ -76,7 +77,7 @@ class ReadIndexServiceTest {
   @Test
   void noiseDoesNotChooseTheVoter() {
     group.micros.putAll(Map.of(TWO, 700L, THREE, 90L));
-    var unused = readIndexService.arrive();
+    Futures.ignore(readIndexService.arrive());
     assertThat(group.queries).containsOnlyKeys(TWO);
   }
 
@@ -190,7 +191,10 @@ class ReadIndexServiceTest {
     assertThat(readIndexService.arrive()).isCompletedWithValue(new ReadPoint(5, 10));
   }
 
-  /** The thread of the first round is descheduled for so long that the store's check goes on without it. */
+  /**
+   * The thread of the first round is descheduled for so long that the store's check goes on without
+   * it.
+   */
   @Test
   void onlyVoterServesAReadThatArrivesDuringALateRound() {
     applied.advance(10);

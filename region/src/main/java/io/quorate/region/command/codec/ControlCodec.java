@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes log entries that control the region: {@code format ‖ rule version ‖ kind ‖ fields ‖ checksum}. Such an entry
- * contains nothing else. Stateless.
+ * Encodes log entries that control the region: {@code format ‖ rule version ‖ kind ‖ fields ‖
+ * checksum}. Such an entry contains nothing else. Stateless.
  */
 public final class ControlCodec {
   /** First byte of a control entry. Differs from {@link LogCodec#FORMAT}. */
@@ -127,7 +127,8 @@ public final class ControlCodec {
   /**
    * Decodes a control entry.
    *
-   * @throws IllegalStateException if it is corrupt, or has a rule version or kind that this build does not support
+   * @throws IllegalStateException if it is corrupt, or has a rule version or kind that this build
+   *     does not support
    */
   public static RegionEntry decode(byte[] entry) {
     ByteReader in = new ByteReader(entry, "log entry");

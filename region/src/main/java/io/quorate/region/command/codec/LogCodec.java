@@ -34,8 +34,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes log entries with commands: {@code format ‖ rule version ‖ epoch ‖ commands ‖ checksum}. An unknown format or
- * rule version stops the region: a guess would make replicas differ. Stateless.
+ * Encodes log entries with commands: {@code format ‖ rule version ‖ epoch ‖ commands ‖ checksum}.
+ * An unknown format or rule version stops the region: a guess would make replicas differ.
+ * Stateless.
  */
 public final class LogCodec {
   /** First byte of an entry with commands. {@link ControlCodec} encodes control entries. */
@@ -123,7 +124,8 @@ public final class LogCodec {
   /**
    * Decodes an entry with commands.
    *
-   * @throws IllegalStateException if it is corrupt, or has a format or rule version that this build does not support
+   * @throws IllegalStateException if it is corrupt, or has a format or rule version that this build
+   *     does not support
    */
   public static LogCommands decode(byte[] entry) {
     return decodeHinted(entry).entry();
@@ -279,7 +281,10 @@ public final class LogCodec {
     return new Restore(kvs, newestWins);
   }
 
-  /** Returns whether an entry of commands begins with an import or with keys of a backup. Does not decode the rest. */
+  /**
+   * Returns whether an entry of commands begins with an import or with keys of a backup. Does not
+   * decode the rest.
+   */
   public static boolean beginsWithBulkLoad(byte[] entry) {
     ByteReader in = new ByteReader(entry, "log entry");
     if (in.takeByte() != FORMAT || in.takeVarint() == LogCommands.NAMELESS_RULES) {

@@ -20,10 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Deletes keys whose time to live has passed. Skips a key whose time was started again, and one that a transaction has locked.
- * The result says whether there were locked ones.
+ * Deletes keys whose time to live has passed. Skips a key whose time was started again, and one
+ * that a transaction has locked. The result says whether there were locked ones.
  *
- * <p>The command needs no term: once the time of a version has passed, that stays true for every later leader.
+ * <p>The command needs no term: once the time of a version has passed, that stays true for every
+ * later leader.
  */
 public record ExpireKeys(List<Expired> keys)
     implements LeaseCommand, OperationProperties.WithoutData {

@@ -22,12 +22,13 @@ import java.util.Optional;
 /** A command on a lease in a region that contains its keys. */
 public sealed interface LeaseKeyCommand extends LeaseCommand, OperationProperties.WithoutData {
   /**
-   * Registers a lease, so that keys of the range can be put under it. The owner region has recorded the range before.
+   * Registers a lease, so that keys of the range can be put under it. The owner region has recorded
+   * the range before.
    *
    * @param grantRevision grant revision of the lease
    * @param range range that the owner region has recorded
-   * @param homeRevision revision of that record. At or below the GC safe point the registration is refused, since this
-   *     region may already have deleted the end record of the lease
+   * @param homeRevision revision of that record. At or below the GC safe point the registration is
+   *     refused, since this region may already have deleted the end record of the lease
    */
   record Attach(long id, long grantRevision, KeyRange range, long homeRevision)
       implements LeaseKeyCommand {
@@ -86,8 +87,8 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
   }
 
   /**
-   * Refuses all further puts under a revoked lease in this region, and deletes nothing. All regions of a lease apply it before the
-   * first key is deleted.
+   * Refuses all further puts under a revoked lease in this region, and deletes nothing. All regions
+   * of a lease apply it before the first key is deleted.
    *
    * @param at a key that identifies the region
    */
@@ -140,8 +141,8 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
   }
 
   /**
-   * Deletes all keys of a revoked lease in this region. Leaves an end record that refuses late registrations. Deletes
-   * nothing if it is repeated, or applied after the id was granted again.
+   * Deletes all keys of a revoked lease in this region. Leaves an end record that refuses late
+   * registrations. Deletes nothing if it is repeated, or applied after the id was granted again.
    *
    * @param at a key that identifies the region
    */

@@ -72,12 +72,12 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
   }
 
   /**
-   * Starts the revocation of a lease. No key can be put under it any more. Its keys are deleted next. If it has none,
-   * the lease is removed immediately.
+   * Starts the revocation of a lease. No key can be put under it any more. Its keys are deleted
+   * next. If it has none, the lease is removed immediately.
    *
    * @param grantRevision grant revision of the lease; 0 means any lease with the id
-   * @param term term in which the leader found the lease expired. In another term the entry has no effect, since
-   *     another leader may have renewed the lease. 0 means a client's request
+   * @param term term in which the leader found the lease expired. In another term the entry has no
+   *     effect, since another leader may have renewed the lease. 0 means a client's request
    */
   record Revoke(long id, long grantRevision, long term) implements LeaseOwnerCommand {
     @Override
@@ -119,8 +119,8 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
   }
 
   /**
-   * Records the remaining time of leases, so that a new leader does not start with the full TTL. Also removes such
-   * checkpoints, before a keep-alive that contradicts them is acknowledged.
+   * Records the remaining time of leases, so that a new leader does not start with the full TTL.
+   * Also removes such checkpoints, before a keep-alive that contradicts them is acknowledged.
    *
    * @param term term of the leader that measured the time; in another term the entry has no effect
    * @param notes checkpoints; those of leases outside the region are ignored
@@ -189,8 +189,8 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
   }
 
   /**
-   * Records in the owner region that a range may contain keys of the lease. Must be applied before the first key is put
-   * there.
+   * Records in the owner region that a range may contain keys of the lease. Must be applied before
+   * the first key is put there.
    *
    * @param range range of the region that registers
    */

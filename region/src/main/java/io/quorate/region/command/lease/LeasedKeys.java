@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys that one {@link LeaseKeyCommand.DeleteKeys} finds, in key order. Lists their deletion up to the {@link
- * RegionView#writeBudget}, and only counts them beyond. Not thread-safe. Used once.
+ * The keys that one {@link LeaseKeyCommand.DeleteKeys} finds, in key order. Lists their deletion up
+ * to the {@link RegionView#writeBudget}, and only counts them beyond. Not thread-safe. Used once.
  */
 final class LeasedKeys {
   private final RegionView view;

@@ -1,6 +1,6 @@
 /**
- * Log commands on leases: grant, revoke and checkpoint in the owner region, registrations in the regions with their
- * keys.
+ * Log commands on leases: grant, revoke and checkpoint in the owner region, registrations in the
+ * regions with their keys.
  */
 @Internal
 @NullMarked

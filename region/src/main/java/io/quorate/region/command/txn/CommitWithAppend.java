@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Commits a transaction at its primary key and writes its append. The key of the append depends on the commit revision,
- * so it cannot be locked before. Instead the commit takes a new revision of this region, as a put does: reads and
- * watches of the region wait for it in the same way.
+ * Commits a transaction at its primary key and writes its append. The key of the append depends on
+ * the commit revision, so it cannot be locked before. Instead the commit takes a new revision of
+ * this region, as a put does: reads and watches of the region wait for it in the same way.
  *
  * @param commit its revision is ignored
  * @param append starts at the primary key

@@ -18,12 +18,13 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.List;
 
 /**
- * One step of a committed range deletion: writes the tombstones of some keys from any key of a range lock on. The keys before and
- * behind them stay locked. Changes nothing if the transaction has no range lock on that key any more. Only a region's leader
- * creates this command.
+ * One step of a committed range deletion: writes the tombstones of some keys from any key of a
+ * range lock on. The keys before and behind them stay locked. Changes nothing if the transaction
+ * has no range lock on that key any more. Only a region's leader creates this command.
  *
  * @param revision commit revision of the transaction
- * @param sub position of the first live key at or after {@code from} among the writes of the transaction
+ * @param sub position of the first live key at or after {@code from} among the writes of the
+ *     transaction
  * @param maxKeys maximum number of tombstones
  */
 public record DeleteLockedKeys(TxnId txn, long revision, Bytes from, int sub, int maxKeys)

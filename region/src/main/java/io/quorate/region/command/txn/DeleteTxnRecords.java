@@ -17,7 +17,10 @@ import io.quorate.region.transaction.TxnRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Deletes the records of committed transactions that have no locks left in any region. Keeps rollback records. */
+/**
+ * Deletes the records of committed transactions that have no locks left in any region. Keeps
+ * rollback records.
+ */
 public record DeleteTxnRecords(List<Decided> txns)
     implements TransactionCommand, OperationProperties.WithoutData {
   /** Maximum number of transactions in one command. */

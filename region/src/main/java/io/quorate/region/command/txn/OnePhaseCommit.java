@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Commits a transaction whose keys are all in this region. One entry checks it against its start revision and writes
- * its keys, without locks.
+ * Commits a transaction whose keys are all in this region. One entry checks it against its start
+ * revision and writes its keys, without locks.
  */
 public record OnePhaseCommit(TxnId txn, long start, ReadWriteSet what)
     implements TransactionCommand {

@@ -111,8 +111,9 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
   }
 
   /**
-   * Refuses a late copy of a prewrite whose transaction is committed and whose record is deleted. It would lock the
-   * primary key again. If that write is not blind, the transaction's own version is a conflict already.
+   * Refuses a late copy of a prewrite whose transaction is committed and whose record is deleted.
+   * It would lock the primary key again. If that write is not blind, the transaction's own version
+   * is a conflict already.
    */
   private Optional<Refusal> checkNotCommitted(RegionView view) {
     Bytes primary = lockHolder.primary();

@@ -133,8 +133,8 @@ public sealed interface PrimaryTxnCommand
   }
 
   /**
-   * Rolls the transaction back, at the request of its coordinator. At a key other than the primary it decides nothing,
-   * but refuses late prewrites.
+   * Rolls the transaction back, at the request of its coordinator. At a key other than the primary
+   * it decides nothing, but refuses late prewrites.
    *
    * @param ranges other ranges in this region with locks of the transaction
    */
@@ -177,7 +177,8 @@ public sealed interface PrimaryTxnCommand
   }
 
   /**
-   * Rolls the transaction back if it is not decided yet. Proposed by the leader when the coordinator seems to be dead.
+   * Rolls the transaction back if it is not decided yet. Proposed by the leader when the
+   * coordinator seems to be dead.
    */
   record Abandon(TxnId txn, long start, Bytes key) implements PrimaryTxnCommand {
     @Override
@@ -216,7 +217,8 @@ public sealed interface PrimaryTxnCommand
   }
 
   /**
-   * Raises the least commit revision of an undecided transaction, so that a read at the given revision can continue.
+   * Raises the least commit revision of an undecided transaction, so that a read at the given
+   * revision can continue.
    */
   record Push(TxnId txn, Bytes key, long above) implements PrimaryTxnCommand {
     @Override

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rules for the locks of deleted ranges. One log entry deletes only some keys, so that a range of any size needs little memory
- * and time in apply. The lock covers the remaining keys until the last entry. Pure.
+ * Rules for the locks of deleted ranges. One log entry deletes only some keys, so that a range of
+ * any size needs little memory and time in apply. The lock covers the remaining keys until the last
+ * entry. Pure.
  */
 final class RangeLocks {
   /** Maximum number of keys that one step deletes. Part of the rules of feature level 6. */
@@ -35,8 +36,8 @@ final class RangeLocks {
   record Step(List<KeyVersion> keys, Optional<WriteLock> rest) {}
 
   /**
-   * Returns the changes for the prewrite of a range in which its transaction already has a lock; empty if it has none. A late copy
-   * of an earlier prewrite changes nothing.
+   * Returns the changes for the prewrite of a range in which its transaction already has a lock;
+   * empty if it has none. A late copy of an earlier prewrite changes nothing.
    */
   static Optional<List<LockChange>> repeat(LockView locks, TxnId txn, ReadWriteSet.Write write) {
     return locks.writesOf(txn, write.keys()).stream()
@@ -51,7 +52,10 @@ final class RangeLocks {
             : List.of());
   }
 
-  /** Returns the lock on a part of a deletion that is committed at the revision. Its first live key has the position {@code sub}. */
+  /**
+   * Returns the lock on a part of a deletion that is committed at the revision. Its first live key
+   * has the position {@code sub}.
+   */
   static WriteLock part(WriteLock lock, KeyRange keys, int sub, long revision) {
     WriteLock.Intent intent =
         WriteLock.Intent.deleting(sub, new WriteLock.DeletedRange(keys.end(), true));

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the locks that one command releases, and the versions that replace them. Not thread-safe. Used once. */
+/**
+ * Collects the locks that one command releases, and the versions that replace them. Not
+ * thread-safe. Used once.
+ */
 final class Release {
   private final RegionView view;
   private final List<Mutation> mutations = new ArrayList<>();
@@ -35,7 +38,8 @@ final class Release {
   /**
    * Writes what the transaction has locked in the ranges, and releases the locks.
    *
-   * @param deciding primary key if this command decides the transaction; no other command may release that lock
+   * @param deciding primary key if this command decides the transaction; no other command may
+   *     release that lock
    */
   void commit(TxnId txn, long revision, List<KeyRange> ranges, @Nullable Bytes deciding) {
     List<WriteLock> locks = new ArrayList<>(writes(txn, ranges, deciding));

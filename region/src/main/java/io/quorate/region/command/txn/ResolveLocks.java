@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies decisions of transactions to their other locks in this region. Ignores keys without locks, and does not
- * release locks on primary keys.
+ * Applies decisions of transactions to their other locks in this region. Ignores keys without
+ * locks, and does not release locks on primary keys.
  */
 public record ResolveLocks(List<Resolution> resolutions)
     implements TransactionCommand, OperationProperties.WithoutData {
@@ -38,7 +38,8 @@ public record ResolveLocks(List<Resolution> resolutions)
   /**
    * Decision on one transaction, with the locks to resolve.
    *
-   * @param revision commit revision, or new least commit revision of a pushed transaction; 0 for a rollback
+   * @param revision commit revision, or new least commit revision of a pushed transaction; 0 for a
+   *     rollback
    * @param ranges ranges that may contain its locks
    */
   public record Resolution(TxnId txn, Fate fate, long revision, List<KeyRange> ranges) {

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Manages the records of rolled back transactions, which refuse late requests. If the limit is reached, the oldest
- * record is removed, and all transactions that started at or before it are refused. Stateless.
+ * Manages the records of rolled back transactions, which refuse late requests. If the limit is
+ * reached, the oldest record is removed, and all transactions that started at or before it are
+ * refused. Stateless.
  */
 final class RollbackRecords {
   /** Maximum number of records in one region. Part of rule version 1. */

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes commands of transactions over several regions in log entries. The numbers of the kinds never change.
- * Stateless.
+ * Encodes commands of transactions over several regions in log entries. The numbers of the kinds
+ * never change. Stateless.
  */
 public final class TransactionCodec {
   static final int PREWRITE = 40;

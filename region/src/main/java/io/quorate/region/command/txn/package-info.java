@@ -1,4 +1,7 @@
-/** Log commands of transactions over several regions: prewrite, commit, rollback and lock resolution. */
+/**
+ * Log commands of transactions over several regions: prewrite, commit, rollback and lock
+ * resolution.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.command.txn;

@@ -4,7 +4,10 @@ import io.quorate.admission.BackgroundBudget;
 import io.quorate.admission.BackgroundBudget.Work;
 import java.util.function.Consumer;
 
-/** Runs a region's background work within the store's {@link BackgroundBudget}. Runs on the region's mailbox. */
+/**
+ * Runs a region's background work within the store's {@link BackgroundBudget}. Runs on the region's
+ * mailbox.
+ */
 public final class BackgroundTurns {
   /** Expiry that is later than this no longer yields, since it must keep up with the writes. */
   public static final long MAX_YIELD_MILLIS = 5_000;

@@ -23,11 +23,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request from admission to response. Owned by the region's mailbox. A range read is owned by its reader thread
- * after it was passed there.
+ * One request from admission to response. Owned by the region's mailbox. A range read is owned by
+ * its reader thread after it was passed there.
  */
 public final class Call {
-  /** Size up to which a response needs no reservation, so that large responses do not delay small ones. */
+  /**
+   * Size up to which a response needs no reservation, so that large responses do not delay small
+   * ones.
+   */
   private static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
   private final RegionRequest request;
@@ -96,7 +99,8 @@ public final class Call {
   }
 
   /**
-   * Creates a call for a command that goes through the log. Its response becomes the response of this call.
+   * Creates a call for a command that goes through the log. Its response becomes the response of
+   * this call.
    *
    * @param finish completes the response before it is sent
    */
@@ -166,7 +170,10 @@ public final class Call {
     return query != null;
   }
 
-  /** Returns whether the read may be served below the compacted revision. The GC safe point still applies. */
+  /**
+   * Returns whether the read may be served below the compacted revision. The GC safe point still
+   * applies.
+   */
   public boolean mayReadBelowCompacted() {
     return query != null && request.message().getRange().getBelowCompacted();
   }
@@ -202,7 +209,10 @@ public final class Call {
     return late;
   }
 
-  /** Reserves memory for a response of this size, if it is free now. Otherwise the caller must drop what it has read. */
+  /**
+   * Reserves memory for a response of this size, if it is free now. Otherwise the caller must drop
+   * what it has read.
+   */
   public boolean tryHold(long bytes) {
     return bytes <= SMALL_RESPONSE_BYTES || request.memory().tryHold(bytes);
   }
@@ -230,10 +240,9 @@ public final class Call {
    */
   public void awaitMemory(
       RegionContext context, long bytes, Runnable next, Consumer<String> failed) {
-    var unused = request
-        .memory()
-        .await(bytes, Duration.ofNanos(Math.max(0, deadline - context.now())))
-        .whenComplete((granted, failure) -> context.post(
+    Futures.onComplete(
+        request.memory().await(bytes, Duration.ofNanos(Math.max(0, deadline - context.now()))),
+        (granted, failure) -> context.post(
             failure == null
                 ? next
                 : () -> failed.accept(String.valueOf(Futures.cause(failure).getMessage()))));
@@ -260,7 +269,10 @@ public final class Call {
     return countRevisionRetry();
   }
 
-  /** Returns the handler that receives the outcome before the response is sent; null if there is none. */
+  /**
+   * Returns the handler that receives the outcome before the response is sent; null if there is
+   * none.
+   */
   @Nullable
   public OutcomeHandler outcomeHandler() {
     return outcomeHandler;
@@ -291,7 +303,8 @@ public final class Call {
   }
 
   /**
-   * Sends the response. Later responses of the same call are dropped: the caller has already acted on the first one.
+   * Sends the response. Later responses of the same call are dropped: the caller has already acted
+   * on the first one.
    */
   public void respond(Response.Builder response) {
     if (!responded) {
@@ -307,8 +320,9 @@ public final class Call {
   }
 
   /**
-   * Refuses the request. If it is a retry, the refusal does not show whether the first attempt was applied, so the
-   * response is Indeterminate. LOCKED is returned even then, since the client waits for the lock and retries.
+   * Refuses the request. If it is a retry, the refusal does not show whether the first attempt was
+   * applied, so the response is Indeterminate. LOCKED is returned even then, since the client waits
+   * for the lock and retries.
    */
   public void refuse(Refusal refusal) {
     if (idempotencyKey.repeated() && refusal.code() != RefusalCode.LOCKED) {
@@ -321,8 +335,8 @@ public final class Call {
   }
 
   /**
-   * Responds to a write whose idempotency key has expired. This attempt was not applied. For a retry, the outcome of
-   * the first attempt is no longer known.
+   * Responds to a write whose idempotency key has expired. This attempt was not applied. For a
+   * retry, the outcome of the first attempt is no longer known.
    */
   void forgotten(RegionError notNow, long newest) {
     if (idempotencyKey.repeated()) {

@@ -7,7 +7,10 @@ import io.quorate.region.command.Command;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Queues commands that the region issues itself, in order with those of clients. Runs on the region's mailbox. */
+/**
+ * Queues commands that the region issues itself, in order with those of clients. Runs on the
+ * region's mailbox.
+ */
 public final class InternalCommands {
   private final RegionContext context;
   private final WriteQueue writes;

@@ -14,9 +14,12 @@ public final class LogFailures {
     return failure != null && unwrap(failure).kind() == LogException.Kind.INDETERMINATE;
   }
 
-  /** Completes the second future like the first one, with an unwrapped {@link LogException} on failure. */
+  /**
+   * Completes the second future like the first one, with an unwrapped {@link LogException} on
+   * failure.
+   */
   public static <T> void pass(CompletableFuture<T> from, CompletableFuture<T> to) {
-    var unused = from.whenComplete((value, failure) -> {
+    Futures.onComplete(from, (value, failure) -> {
       if (failure == null) {
         to.complete(value);
       } else {

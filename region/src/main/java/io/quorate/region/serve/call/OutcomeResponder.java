@@ -11,16 +11,17 @@ import io.quorate.region.wire.TxnMessages;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
-/** Responds to calls with the outcomes of their commands or reads, and counts the returned keys. Thread-safe. */
+/**
+ * Responds to calls with the outcomes of their commands or reads, and counts the returned keys.
+ * Thread-safe.
+ */
 public final class OutcomeResponder {
   private final RegionErrorFactory errors;
   private final ToLongFunction<TxnId> lockAges;
   private final LongAdder readKeys = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
 
-  /**
-   * @param lockAges returns the milliseconds since this leader first saw locks of a transaction
-   */
+  /** @param lockAges returns the milliseconds since this leader first saw locks of a transaction */
   public OutcomeResponder(RegionErrorFactory errors, ToLongFunction<TxnId> lockAges) {
     this.errors = errors;
     this.lockAges = lockAges;

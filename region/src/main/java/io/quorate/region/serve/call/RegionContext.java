@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State that all components of one replica share: its data, term, clock and mailbox. Thread-safe, except for {@link
- * #term}, which belongs to the mailbox.
+ * State that all components of one replica share: its data, term, clock and mailbox. Thread-safe,
+ * except for {@link #term}, which belongs to the mailbox.
  */
 public final class RegionContext {
   private final RegionStore store;
@@ -85,13 +85,17 @@ public final class RegionContext {
     return store.lastRevision();
   }
 
-  /** Returns the term in which this replica is the leader; 0 if it is not. Must be called on the mailbox. */
+  /**
+   * Returns the term in which this replica is the leader; 0 if it is not. Must be called on the
+   * mailbox.
+   */
   public long term() {
     return term;
   }
 
   /**
-   * Sets the term in which this replica is the leader; 0 for none. Called by {@code RegionHost} only, on the mailbox.
+   * Sets the term in which this replica is the leader; 0 for none. Called by {@code RegionHost}
+   * only, on the mailbox.
    */
   public void setTerm(long term) {
     this.term = term;
@@ -111,9 +115,10 @@ public final class RegionContext {
   }
 
   /**
-   * Returns whether the region still contains and serves all keys of an admitted call. A split since the admission does
-   * not matter for keys that stayed in the region: no other region could write them. After a merge has extended the
-   * range, keys may have left and returned, so older calls are rejected.
+   * Returns whether the region still contains and serves all keys of an admitted call. A split
+   * since the admission does not matter for keys that stayed in the region: no other region could
+   * write them. After a merge has extended the range, keys may have left and returned, so older
+   * calls are rejected.
    */
   public boolean ownsKeys(Call call) {
     RegionStore.Shape epochState = store.epochState();

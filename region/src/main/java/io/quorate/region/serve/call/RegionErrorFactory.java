@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the errors that one region's replica returns. Thread-safe. */
 public final class RegionErrorFactory {
-  /** Suggested delay before a retry. Long enough for queues to drain, short compared to an election. */
+  /**
+   * Suggested delay before a retry. Long enough for queues to drain, short compared to an election.
+   */
   private static final int RETRY_AFTER_MILLIS = 10;
 
   /** Maximum number of regions created by splits that are remembered to redirect late requests. */
@@ -97,8 +99,8 @@ public final class RegionErrorFactory {
   }
 
   /**
-   * Returns the error for a request that this region does not serve at all or at the moment. The request was certainly
-   * not executed.
+   * Returns the error for a request that this region does not serve at all or at the moment. The
+   * request was certainly not executed.
    */
   public RegionError epochMismatch() {
     RegionDescriptor partOf = mergedInto;
@@ -122,7 +124,10 @@ public final class RegionErrorFactory {
     return new RegionError.KeyOutOfRange(now, "the region contains only the range " + range);
   }
 
-  /** Returns the error for a failure of the log. An unknown outcome matters only for requests that may write. */
+  /**
+   * Returns the error for a failure of the log. An unknown outcome matters only for requests that
+   * may write.
+   */
   public RegionError of(LogException.Kind kind, String reason, boolean write) {
     return switch (kind) {
       case NOT_LEADER, STALE_TERM -> notLeader();

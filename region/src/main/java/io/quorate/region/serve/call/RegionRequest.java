@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param message the request; its {@code timeout_ms} counts from now, 0 means the store's default
  * @param user authenticated user; empty without authentication
  * @param authRevision revision of users and roles that the caller knows; 0 means none
- * @param clientId random id of the client process; together with the message's sequence number it is the idempotency
- *     key of a write
+ * @param clientId random id of the client process; together with the message's sequence number it
+ *     is the idempotency key of a write
  * @param times records the end of each stage; null if the request is not timed
  * @param memory holds the response until it is passed on. The creator closes it then
  */

@@ -3,7 +3,8 @@ package io.quorate.region.serve.call;
 import java.util.Arrays;
 
 /**
- * Times of the stages of one request, for the slow log. Written by the thread that owns the request, and read after its response.
+ * Times of the stages of one request, for the slow log. Written by the thread that owns the
+ * request, and read after its response.
  */
 public final class StageTimes {
   /** Ends of stages, in their order; a request passes some of them. */
@@ -49,7 +50,10 @@ public final class StageTimes {
     return now - received;
   }
 
-  /** Nanoseconds after the last stage: a write is replicated and applied then, a read waits for writes and reads. */
+  /**
+   * Nanoseconds after the last stage: a write is replicated and applied then, a read waits for
+   * writes and reads.
+   */
   public long lastNanos(long now) {
     return now - reached[STAGES - 1];
   }

@@ -2,6 +2,8 @@ package io.quorate.region.serve.call;
 
 /** Accepts admitted commands and proposes them in order. Runs on the region's mailbox. */
 public interface WriteQueue {
-  /** Queues the call. Responds with an error if the queue is full or this replica is not the leader. */
+  /**
+   * Queues the call. Responds with an error if the queue is full or this replica is not the leader.
+   */
   void add(Call call);
 }

@@ -1,4 +1,6 @@
-/** One request from admission to response, and the context that all request paths of a region share. */
+/**
+ * One request from admission to response, and the context that all request paths of a region share.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.serve.call;

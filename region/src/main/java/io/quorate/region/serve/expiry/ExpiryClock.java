@@ -1,6 +1,7 @@
 package io.quorate.region.serve.expiry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.Futures;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.lease.KeyExpiry;
@@ -15,9 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes when keys expire, for all regions of a store. The time of a key runs from the assignment of its revision. The
- * store sees new revisions itself, and learns the times of older ones from PD. So the log contains no time, and a new
- * leader continues where the old one was. Thread-safe.
+ * Computes when keys expire, for all regions of a store. The time of a key runs from the assignment
+ * of its revision. The store sees new revisions itself, and learns the times of older ones from PD.
+ * So the log contains no time, and a new leader continues where the old one was. Thread-safe.
  */
 public final class ExpiryClock {
   /** Age at which PD's times are requested again. */
@@ -49,7 +50,9 @@ public final class ExpiryClock {
   @GuardedBy("this")
   private long refreshedAt;
 
-  /** Converts a time of the monotonic clock to milliseconds. It is less than one millisecond early. */
+  /**
+   * Converts a time of the monotonic clock to milliseconds. It is less than one millisecond early.
+   */
   static long millis(long nanos) {
     return Math.floorDiv(nanos, NANOS_PER_MILLI);
   }
@@ -59,7 +62,10 @@ public final class ExpiryClock {
     times.add(revision, now, now);
   }
 
-  /** Returns the time at which the key may be deleted; empty while it may belong to a restore in progress. */
+  /**
+   * Returns the time at which the key may be deleted; empty while it may belong to a restore in
+   * progress.
+   */
   synchronized OptionalLong deadline(KeyExpiry key, long now) {
     // One more millisecond for each of the two clocks that were rounded down.
     return key.restoredAt() > restoring.getOrDefault(NamespaceKeys.ofKey(key.key()), restoredUpTo)
@@ -85,7 +91,7 @@ public final class ExpiryClock {
       refresh = started;
       refreshedAt = now;
     }
-    var unused = request.get().whenComplete((ages, failure) -> {
+    Futures.onComplete(request.get(), (ages, failure) -> {
       if (failure == null) {
         learn(ages, millis(nanos.getAsLong()));
         started.complete(null);

@@ -11,8 +11,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Holds the keys of a region that expire next, as many as fit into a limit of memory. All other keys expire at or after
- * the {@linkplain #horizon horizon}. Pure: times are arguments, in milliseconds. Not thread-safe.
+ * Holds the keys of a region that expire next, as many as fit into a limit of memory. All other
+ * keys expire at or after the {@linkplain #horizon horizon}. Pure: times are arguments, in
+ * milliseconds. Not thread-safe.
  */
 final class ExpiryQueue {
   static final long NEVER = Long.MAX_VALUE;
@@ -28,7 +29,10 @@ final class ExpiryQueue {
   private long bytes;
   private long horizon = NEVER;
 
-  /** Adds a key, or replaces an older version of it. Then drops the keys that expire last, down to the limit. */
+  /**
+   * Adds a key, or replaces an older version of it. Then drops the keys that expire last, down to
+   * the limit.
+   */
   void offer(Bytes key, long modRevision, long deadline, long maxBytes) {
     Entry known = byKey.get(key);
     if (known != null
@@ -51,8 +55,8 @@ final class ExpiryQueue {
   }
 
   /**
-   * Records that a key which is not in the queue needs attention at this time. Drops the keys after it, so that the queue
-   * has room for the scan at that time.
+   * Records that a key which is not in the queue needs attention at this time. Drops the keys after
+   * it, so that the queue has room for the scan at that time.
    */
   void omit(long time) {
     horizon = Math.min(horizon, time);

@@ -1,6 +1,7 @@
 package io.quorate.region.serve.expiry;
 
 import io.quorate.admission.BackgroundBudget;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.KeyTimeToLiveResponse;
@@ -23,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the deletion of a region's keys whose time to live has passed, while this replica is the leader. It keeps the
- * keys that expire next in an {@link ExpiryQueue}, and scans the index on disk again before the queue runs out. Runs on
- * the region's mailbox, except for methods marked as thread-safe.
+ * Proposes the deletion of a region's keys whose time to live has passed, while this replica is the
+ * leader. It keeps the keys that expire next in an {@link ExpiryQueue}, and scans the index on disk
+ * again before the queue runs out. Runs on the region's mailbox, except for methods marked as
+ * thread-safe.
  */
 public final class KeyExpirer {
   private static final Logger LOG = LoggerFactory.getLogger(KeyExpirer.class);
@@ -146,7 +148,10 @@ public final class KeyExpirer {
     }
   }
 
-  /** Responds to a request for the remaining time of a key. The leadership has been confirmed for it. */
+  /**
+   * Responds to a request for the remaining time of a key. The leadership has been confirmed for
+   * it.
+   */
   public void respondWithRemainingTime(Call call) {
     long readMark = context.store().readMark();
     Optional<KeyExpiry> expiry =
@@ -164,9 +169,9 @@ public final class KeyExpirer {
           Response.newBuilder().setKeyTimeToLive(KeyTimeToLiveResponse.getDefaultInstance()));
       return;
     }
-    var unused = clock
-        .refreshed(oracle::ages, context::now)
-        .whenComplete((done, failure) -> context.post(() -> {
+    Futures.onComplete(
+        clock.refreshed(oracle::ages, context::now),
+        (done, failure) -> context.post(() -> {
           if (failure == null) {
             call.respond(Response.newBuilder()
                 .setKeyTimeToLive(KeyTimeToLiveResponse.newBuilder()
@@ -267,10 +272,10 @@ public final class KeyExpirer {
   }
 
   private void readPage(Work current, CompletableFuture<?> ready, KeyRange rest) {
-    var unused = ready
-        .thenApplyAsync(
-            done -> context.store().leaseRecords().expiries(rest, PAGE_BYTES), scanThreads)
-        .whenComplete((page, failure) -> context.post(() -> onPage(current, rest, page, failure)));
+    Futures.onComplete(
+        ready.thenApplyAsync(
+            done -> context.store().leaseRecords().expiries(rest, PAGE_BYTES), scanThreads),
+        (page, failure) -> context.post(() -> onPage(current, rest, page, failure)));
   }
 
   private void onPage(

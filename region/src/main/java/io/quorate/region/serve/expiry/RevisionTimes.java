@@ -6,8 +6,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Knows by which time revisions were assigned, on the monotonic clock of one store. A result may be late, never early.
- * Pure: times are arguments, in milliseconds. Not thread-safe.
+ * Knows by which time revisions were assigned, on the monotonic clock of one store. A result may be
+ * late, never early. Pure: times are arguments, in milliseconds. Not thread-safe.
  */
 final class RevisionTimes {
   /** Minimum distance between two samples. */
@@ -16,7 +16,10 @@ final class RevisionTimes {
   /** An older sample is dropped if that delays results by at most this part of their age. */
   static final int AGE_PARTS = 512;
 
-  /** Number of samples at which old ones are dropped. Fewer than three quarters of them cover a century. */
+  /**
+   * Number of samples at which old ones are dropped. Fewer than three quarters of them cover a
+   * century.
+   */
   private static final int SAMPLES_MAX = 32_768;
 
   /** Times by revision. Both ascend. */

@@ -15,13 +15,13 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the deadlines of the leases that a region owns, at the region's leader. A lease never expires early. It
- * expires late only by the time that a change of leader adds. Pure: the time is an argument, in nanoseconds of one
- * monotonic clock. Not thread-safe.
+ * Tracks the deadlines of the leases that a region owns, at the region's leader. A lease never
+ * expires early. It expires late only by the time that a change of leader adds. Pure: the time is
+ * an argument, in nanoseconds of one monotonic clock. Not thread-safe.
  *
- * <p>An expired lease stays expired. Its revocation may already be in the log, so no later keep-alive may succeed. If
- * the log may contain a checkpoint of the remaining time, the checkpoint must be removed before a keep-alive succeeds,
- * since the next leader would use it.
+ * <p>An expired lease stays expired. Its revocation may already be in the log, so no later
+ * keep-alive may succeed. If the log may contain a checkpoint of the remaining time, the checkpoint
+ * must be removed before a keep-alive succeeds, since the next leader would use it.
  */
 public final class LeaseExpiryTracker {
   private static final long MILLIS = 1_000_000;
@@ -101,8 +101,8 @@ public final class LeaseExpiryTracker {
 
   private final Map<Long, Entry> leases = new HashMap<>();
   /**
-   * One timer per lease with a deadline. A timer may fire early, since a keep-alive extends the deadline without a new
-   * timer.
+   * One timer per lease with a deadline. A timer may fire early, since a keep-alive extends the
+   * deadline without a new timer.
    */
   private final PriorityQueue<Timer> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timer::at));
@@ -121,8 +121,8 @@ public final class LeaseExpiryTracker {
   }
 
   /**
-   * Adds a lease that another leader has tracked. It gets the remaining time of its checkpoint, or its full TTL, and a
-   * grace period.
+   * Adds a lease that another leader has tracked. It gets the remaining time of its checkpoint, or
+   * its full TTL, and a grace period.
    */
   public void inherit(LeaseRecord lease, long now) {
     if (!leases.containsKey(lease.id())) {
@@ -130,7 +130,10 @@ public final class LeaseExpiryTracker {
     }
   }
 
-  /** Records that keep-alives may have failed until this time. Every live lease then gets time for another one. */
+  /**
+   * Records that keep-alives may have failed until this time. Every live lease then gets time for
+   * another one.
+   */
   public void onOutage(long until) {
     outage = Math.max(outage, ceil(until));
   }
@@ -142,7 +145,10 @@ public final class LeaseExpiryTracker {
         : entry.deadline;
   }
 
-  /** Returns the times for the next leader. It omits a lease with a proposal in progress, which may still extend it. */
+  /**
+   * Returns the times for the next leader. It omits a lease with a proposal in progress, which may
+   * still extend it.
+   */
   List<Remaining> remainingTimes(long now) {
     return leases.values().stream()
         .filter(entry -> entry.state != State.REVOKING && !entry.checkpointing)
@@ -153,7 +159,10 @@ public final class LeaseExpiryTracker {
         .toList();
   }
 
-  /** Gives an inherited lease the time that it had at the previous leader, unless it was renewed here. */
+  /**
+   * Gives an inherited lease the time that it had at the previous leader, unless it was renewed
+   * here.
+   */
   void shorten(Remaining time, long now) {
     Entry entry = find(time.id(), time.grantRevision());
     long deadline = ceil(now) + time.millis();
@@ -264,11 +273,12 @@ public final class LeaseExpiryTracker {
   }
 
   /**
-   * Starts to set the remaining time of a lease by a checkpoint. More than the TTL holds the lease without keep-alives.
-   * Less ends such a hold, and changes no other lease. {@link #held} completes it.
+   * Starts to set the remaining time of a lease by a checkpoint. More than the TTL holds the lease
+   * without keep-alives. Less ends such a hold, and changes no other lease. {@link #held} completes
+   * it.
    *
-   * @return {@link Renewal#TAKE_BACK_NOTE} if the checkpoint is to be proposed, {@link Renewal#RENEWED} if there is
-   *     nothing to change
+   * @return {@link Renewal#TAKE_BACK_NOTE} if the checkpoint is to be proposed,
+   *     {@link Renewal#RENEWED} if there is nothing to change
    */
   public Renewal hold(long id, long seconds, long now) {
     Entry entry = leases.get(id);
@@ -330,7 +340,10 @@ public final class LeaseExpiryTracker {
     }
   }
 
-  /** Called when a proposed revocation failed or has an unknown outcome. It is proposed again after a delay. */
+  /**
+   * Called when a proposed revocation failed or has an unknown outcome. It is proposed again after
+   * a delay.
+   */
   public void notEnded(long id, long grantRevision, long now) {
     Entry entry = find(id, grantRevision);
     if (entry != null && entry.state == State.EXPIRED) {
@@ -345,7 +358,9 @@ public final class LeaseExpiryTracker {
     return entry != null && entry.lease.grantRevision() == grantRevision ? entry : null;
   }
 
-  /** Returns when {@link #step} has work next; empty if nothing is due in the foreseeable future. */
+  /**
+   * Returns when {@link #step} has work next; empty if nothing is due in the foreseeable future.
+   */
   public OptionalLong nextAt() {
     Timer first = timers.peek();
     return first == null || first.at() > Long.MAX_VALUE / MILLIS / 4
@@ -397,8 +412,9 @@ public final class LeaseExpiryTracker {
   }
 
   /**
-   * Returns the remaining seconds for a checkpoint, rounded up. They never exceed the TTL or the checkpoint before.
-   * Otherwise every new leader would add its grace period to that of the previous one.
+   * Returns the remaining seconds for a checkpoint, rounded up. They never exceed the TTL or the
+   * checkpoint before. Otherwise every new leader would add its grace period to that of the
+   * previous one.
    */
   private static long left(Entry entry, long time) {
     long seconds = Math.max(1, (entry.deadline - time + 999) / 1000);
@@ -406,8 +422,8 @@ public final class LeaseExpiryTracker {
   }
 
   /**
-   * Returns the remaining whole seconds, rounded down: 0 between the expiry and the deletion of all keys, -1 if the
-   * lease does not exist.
+   * Returns the remaining whole seconds, rounded down: 0 between the expiry and the deletion of all
+   * keys, -1 if the lease does not exist.
    */
   public long secondsLeft(long id, long now) {
     return leases.containsKey(id) ? millisLeft(id, now) / 1000 : -1;

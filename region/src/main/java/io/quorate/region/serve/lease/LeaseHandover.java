@@ -11,9 +11,10 @@ import io.quorate.region.storage.RegionStore;
 import java.util.List;
 
 /**
- * Passes the changes of a region's leader and range to its {@link LeaseLoop}, and keeps the remaining times of its leases across the
- * planned ones. A leader accepts only the times of its direct predecessor, since any leader in between may have renewed a lease. Runs
- * on the region's mailbox.
+ * Passes the changes of a region's leader and range to its {@link LeaseLoop}, and keeps the
+ * remaining times of its leases across the planned ones. A leader accepts only the times of its
+ * direct predecessor, since any leader in between may have renewed a lease. Runs on the region's
+ * mailbox.
  */
 public final class LeaseHandover {
   private final RegionContext context;
@@ -54,7 +55,8 @@ public final class LeaseHandover {
   /**
    * Ends the tracking of leases.
    *
-   * @param planned if false, clients may have been unable to renew their leases, which therefore get their full time again
+   * @param planned if false, clients may have been unable to renew their leases, which therefore
+   *     get their full time again
    */
   public void onLeadershipLost(boolean planned) {
     changes++;

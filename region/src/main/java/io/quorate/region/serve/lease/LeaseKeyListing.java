@@ -15,7 +15,10 @@ import io.quorate.region.wire.Responses;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Lists the keys of a lease in one region. Locks have the same effect as on a get of these keys. Stateless. */
+/**
+ * Lists the keys of a lease in one region. Locks have the same effect as on a get of these keys.
+ * Stateless.
+ */
 final class LeaseKeyListing {
   /** Size of the keys after which a page ends. */
   private static final int PAGE_BYTES = 256 << 10;
@@ -23,7 +26,8 @@ final class LeaseKeyListing {
   private LeaseKeyListing() {}
 
   /**
-   * Returns a page of keys, or a refusal with the locks of transactions that may already have changed it.
+   * Returns a page of keys, or a refusal with the locks of transactions that may already have
+   * changed it.
    *
    * @param past transactions whose locks do not block the read
    */

@@ -35,9 +35,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the leases that a region owns while this replica is the leader. Tracks their deadlines, handles keep-alives,
- * and proposes the revocation of expired leases. Runs on the region's mailbox, except for methods marked as
- * thread-safe.
+ * Manages the leases that a region owns while this replica is the leader. Tracks their deadlines,
+ * handles keep-alives, and proposes the revocation of expired leases. Runs on the region's mailbox,
+ * except for methods marked as thread-safe.
  */
 public final class LeaseLoop {
   /** Maximum number of leases that one tick revokes. */
@@ -65,7 +65,9 @@ public final class LeaseLoop {
   private volatile long nextAt;
   private volatile int count;
 
-  /** @deprecated pass the turns of the store's background work; without them, expiry never yields */
+  /**
+   * @deprecated pass the turns of the store's background work; without them, expiry never yields
+   */
   @Deprecated
   public LeaseLoop(RegionContext context, SharedLeaseContext shared, InternalCommands commands) {
     this(
@@ -92,7 +94,10 @@ public final class LeaseLoop {
     return List.copyOf(revoking.values());
   }
 
-  /** Returns the number of leases that the region owns; 0 unless this replica is the leader. Thread-safe. */
+  /**
+   * Returns the number of leases that the region owns; 0 unless this replica is the leader.
+   * Thread-safe.
+   */
   public int count() {
     return count;
   }
@@ -105,8 +110,8 @@ public final class LeaseLoop {
   }
 
   /**
-   * Called when this replica becomes the leader. The time of every lease starts again, from its checkpoint or with the
-   * full TTL.
+   * Called when this replica becomes the leader. The time of every lease starts again, from its
+   * checkpoint or with the full TTL.
    */
   public void onLeading() {
     tracker = new LeaseExpiryTracker(shared.config(), context.now());
@@ -115,7 +120,8 @@ public final class LeaseLoop {
   }
 
   /**
-   * Called when the leader's key range has changed. Drops the leases that another region owns now, and adds new ones.
+   * Called when the leader's key range has changed. Drops the leases that another region owns now,
+   * and adds new ones.
    */
   public void onRangeChanged() {
     LeaseExpiryTracker led = tracker;
@@ -219,7 +225,10 @@ public final class LeaseLoop {
     return waits && (nextAt == 0 || now - nextAt >= 0);
   }
 
-  /** Proposes revocations and checkpoints that are due, and fails revocations whose deadline has passed. */
+  /**
+   * Proposes revocations and checkpoints that are due, and fails revocations whose deadline has
+   * passed.
+   */
   public void tick(long now) {
     expireRevokers(now);
     if (!inTurns) {
@@ -228,15 +237,18 @@ public final class LeaseLoop {
     settle();
   }
 
-  /** Returns the time since the earliest revocation or checkpoint became due; negative if none is due. */
+  /**
+   * Returns the time since the earliest revocation or checkpoint became due; negative if none is
+   * due.
+   */
   private long lateness(long now) {
     OptionalLong next = tracker == null ? OptionalLong.empty() : tracker.nextAt();
     return next.isPresent() ? now - next.getAsLong() : -1;
   }
 
   /**
-   * Proposes what is due. While clients are active, it revokes only a few leases, and the others follow in turns. So a single lease
-   * never waits for other background work.
+   * Proposes what is due. While clients are active, it revokes only a few leases, and the others
+   * follow in turns. So a single lease never waits for other background work.
    *
    * @param done called when the revocations have ended
    */
@@ -355,7 +367,9 @@ public final class LeaseLoop {
 
   // ------------------------------------------------------------------ queries
 
-  /** Answers a query about leases. The leadership must have been confirmed after the query arrived. */
+  /**
+   * Answers a query about leases. The leadership must have been confirmed after the query arrived.
+   */
   public void answer(Call call) {
     LeaseExpiryTracker led = tracker;
     if (led == null) {

@@ -20,9 +20,11 @@ public interface LeaseOwnerClient {
   record Registered(long grantRevision, long homeRevision, KeyRange range) {}
 
   /**
-   * Requests that the owner region records the range, because keys may be put there under the lease. Idempotent.
+   * Requests that the owner region records the range, because keys may be put there under the
+   * lease. Idempotent.
    *
-   * @return empty if the lease does not exist or is being revoked; fails if the owner region does not respond in time
+   * @return empty if the lease does not exist or is being revoked; fails if the owner region does
+   *     not respond in time
    */
   CompletableFuture<Optional<Registered>> register(long lease, KeyRange range);
 }

@@ -1,5 +1,6 @@
 package io.quorate.region.serve.lease;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.proto.RefusalCode;
@@ -28,8 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers this region with the owner region of a lease before a key is put under the lease here. Runs on the region's
- * mailbox.
+ * Registers this region with the owner region of a lease before a key is put under the lease here.
+ * Runs on the region's mailbox.
  */
 public final class LeaseRegistrar {
   /** A write that names leases, with the state of their registrations. */
@@ -61,9 +62,7 @@ public final class LeaseRegistrar {
   private final int maxTries;
   private final Map<Long, List<LeaseWrite>> requested = new HashMap<>();
 
-  /**
-   * @param maxTries maximum number of times that a refused write is proposed again
-   */
+  /** @param maxTries maximum number of times that a refused write is proposed again */
   public LeaseRegistrar(
       RegionContext context,
       SharedLeaseContext shared,
@@ -98,7 +97,8 @@ public final class LeaseRegistrar {
   }
 
   /**
-   * Accepts an admitted write that names leases. It is queued when this region is registered with their owner regions.
+   * Accepts an admitted write that names leases. It is queued when this region is registered with
+   * their owner regions.
    */
   public void admit(Call call) {
     LeaseWrite write = new LeaseWrite(call);
@@ -135,8 +135,10 @@ public final class LeaseRegistrar {
     RegionDescriptor region = context.descriptor();
     CompletableFuture<Optional<LeaseOwnerClient.Registered>> response =
         shared.homes().register(lease, region.range());
-    var unused = response.whenComplete((registered, failure) -> context.post(
-        () -> onResponse(lease, failure == null ? registered : Optional.empty(), failure)));
+    Futures.onComplete(
+        response,
+        (registered, failure) -> context.post(
+            () -> onResponse(lease, failure == null ? registered : Optional.empty(), failure)));
   }
 
   private void onResponse(
@@ -187,8 +189,8 @@ public final class LeaseRegistrar {
   }
 
   /**
-   * Registers a write again that was refused because of a lease, if the registrations have changed since its admission
-   * or may have. Returns false if the refusal is final.
+   * Registers a write again that was refused because of a lease, if the registrations have changed
+   * since its admission or may have. Returns false if the refusal is final.
    */
   private boolean triesAgain(LeaseWrite write, Outcome outcome) {
     Call call = write.call;

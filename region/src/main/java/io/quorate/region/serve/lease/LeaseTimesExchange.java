@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries the remaining times of leases from their former leader to the next one, on this store or another. The next leader requests
- * them: only its existence proves that the former one renews nothing more. If a message is lost, the leases keep their full time.
- * Thread-safe. Times are monotonic nanoseconds.
+ * Carries the remaining times of leases from their former leader to the next one, on this store or
+ * another. The next leader requests them: only its existence proves that the former one renews
+ * nothing more. If a message is lost, the leases keep their full time. Thread-safe. Times are
+ * monotonic nanoseconds.
  */
 public final class LeaseTimesExchange {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseTimesExchange.class);

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Message between stores about the remaining times of leases. The first byte distinguishes it from other messages.
+ * Message between stores about the remaining times of leases. The first byte distinguishes it from
+ * other messages.
  *
  * @param times empty in a request
  */
@@ -53,7 +54,7 @@ record LeaseTimesMessage(Source source, List<Remaining> times) {
   /** Decodes bytes for which {@link #isOne} holds. */
   static LeaseTimesMessage decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes, "lease times message").checkWhole();
-    var unusedFormat = in.takeByte();
+    in.takeByte();
     Source source = new Source(new RegionId(in.takeVarint()), in.takeVarint(), in.takeVarint());
     List<Remaining> times = new ArrayList<>();
     for (long left = in.takeVarint(); left > 0; left--) {

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Lease state that all regions of a store share: configuration, quota, counters and the connection to owner regions.
- * Thread-safe.
+ * Lease state that all regions of a store share: configuration, quota, counters and the connection
+ * to owner regions. Thread-safe.
  */
 public final class SharedLeaseContext {
   /** Counters of events for leases whose owner regions are led by this store. */
@@ -30,9 +30,7 @@ public final class SharedLeaseContext {
   private volatile OptionalLong outage = OptionalLong.empty();
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
 
-  /**
-   * @param now monotonic time in nanoseconds, on the clock of the regions
-   */
+  /** @param now monotonic time in nanoseconds, on the clock of the regions */
   public SharedLeaseContext(LeaseConfig config, long now) {
     this.config = config;
     this.quota = new LeaseQuota(config.expiriesPerSecond(), now);
@@ -51,7 +49,10 @@ public final class SharedLeaseContext {
     return Objects.requireNonNull(counts.get(what)).sum();
   }
 
-  /** Records that PD is silent now. A keep-alive may need it for a login, a permission check or a route. */
+  /**
+   * Records that PD is silent now. A keep-alive may need it for a login, a permission check or a
+   * route.
+   */
   public void onPlacementSilent(long now) {
     outage = OptionalLong.of(now);
   }
@@ -73,7 +74,8 @@ public final class SharedLeaseContext {
   /**
    * Sets the client for owner regions and the reaper that carries out revocations.
    *
-   * @param wake called when a revocation has started in an owner region that this store leads; must be short
+   * @param wake called when a revocation has started in an owner region that this store leads; must
+   *     be short
    */
   public void connect(LeaseOwnerClient to, Runnable wake) {
     ownerClient = to;

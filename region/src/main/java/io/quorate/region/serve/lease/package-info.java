@@ -1,5 +1,6 @@
 /**
- * Leases at the leader of their owner region (keep-alives, expiry, revocation), and the registrations of other regions.
+ * Leases at the leader of their owner region (keep-alives, expiry, revocation), and the
+ * registrations of other regions.
  */
 @Internal
 @NullMarked

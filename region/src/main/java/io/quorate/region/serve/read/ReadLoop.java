@@ -26,10 +26,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read path of one region. A snapshot read requests the current revision R from the oracle and has the leadership
- * confirmed. Then it waits for writes in flight that may get a revision up to R, and reads at R. A get only needs the
- * confirmation. A read at a revision specified by the client requests the compacted revision at the same time. All
- * waiting reads of a kind share one round. Runs on the region's mailbox.
+ * The read path of one region. A snapshot read requests the current revision R from the oracle and
+ * has the leadership confirmed. Then it waits for writes in flight that may get a revision up to R,
+ * and reads at R. A get only needs the confirmation. A read at a revision specified by the client
+ * requests the compacted revision at the same time. All waiting reads of a kind share one round.
+ * Runs on the region's mailbox.
  */
 public final class ReadLoop {
   /**
@@ -48,11 +49,20 @@ public final class ReadLoop {
     PLAIN,
     /** The current revision, and a confirmation of the leadership after it. */
     AT_CURRENT_REVISION,
-    /** Confirmation of the leadership and the compacted revision, for a revision specified by the client. */
+    /**
+     * Confirmation of the leadership and the compacted revision, for a revision specified by the
+     * client.
+     */
     AT_GIVEN_REVISION,
-    /** No round if the witnesses of the reads suffice, for a revision that their senders knew as assigned. */
+    /**
+     * No round if the witnesses of the reads suffice, for a revision that their senders knew as
+     * assigned.
+     */
     WITNESSED,
-    /** The compacted revision only, for a revision specified by the client that any replica may serve. */
+    /**
+     * The compacted revision only, for a revision specified by the client that any replica may
+     * serve.
+     */
     LOCAL
   }
 
@@ -68,7 +78,9 @@ public final class ReadLoop {
     }
   }
 
-  /** Reads of one kind: those that wait for the next round, and the number of rounds in progress. */
+  /**
+   * Reads of one kind: those that wait for the next round, and the number of rounds in progress.
+   */
   private static final class Lane {
     private final Kind kind;
     private List<Waiting> reads = new ArrayList<>();
@@ -216,7 +228,7 @@ public final class ReadLoop {
         lane.inProgress += round.reads().size();
         rounds.add(round);
         boolean mayReadDisk = round.hasLeaderQueries();
-        var unused = confirm(round).whenComplete((confirmed, failure) -> {
+        Futures.onComplete(confirm(round), (confirmed, failure) -> {
           Runnable task = () -> end(round, confirmed, failure);
           if (mayReadDisk) {
             context.post(task);
@@ -241,7 +253,10 @@ public final class ReadLoop {
     };
   }
 
-  /** Starts the ReadIndex after the revision is known. A later leader can then only write at greater revisions. */
+  /**
+   * Starts the ReadIndex after the revision is known. A later leader can then only write at greater
+   * revisions.
+   */
   private CompletableFuture<Confirmed> confirmCurrent(Round round) {
     OracleState early = oracle.unconfirmed().orElse(null);
     CompletableFuture<ReadPoint> afterEarly = early == null ? null : raft.readIndex();
@@ -334,7 +349,9 @@ public final class ReadLoop {
     }
   }
 
-  /** Executes the read if no write in flight blocks it. Returns false if it must continue to wait. */
+  /**
+   * Executes the read if no write in flight blocks it. Returns false if it must continue to wait.
+   */
   private boolean executeOrHold(Held read) {
     Call call = read.call();
     if (call.hasResponded()) {

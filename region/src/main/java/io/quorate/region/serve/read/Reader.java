@@ -36,12 +36,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Executes the reads that the read path has released: single keys on the region's mailbox, ranges on the reader threads
- * of the store. A long range continues in slices on separate threads, so that it does not delay short ones. The
- * caller may be an event loop, so keys that are not cached are read together in a later task of the mailbox.
+ * Executes the reads that the read path has released: single keys on the region's mailbox, ranges
+ * on the reader threads of the store. A long range continues in slices on separate threads, so that
+ * it does not delay short ones. The caller may be an event loop, so keys that are not cached are
+ * read together in a later task of the mailbox.
  *
- * <p>A thread holds at most about one page without a reservation. A read that gets none for what it has found drops it, waits
- * for that much memory, and starts again.
+ * <p>A thread holds at most about one page without a reservation. A read that gets none for what it
+ * has found drops it, waits for that much memory, and starts again.
  */
 public final class Reader {
   /** Number of keys in one slice. It takes one or two milliseconds. */
@@ -184,7 +185,10 @@ public final class Reader {
     }
   }
 
-  /** Serves a serializable read. The applied data is the region's complete state at the last applied revision. */
+  /**
+   * Serves a serializable read. The applied data is the region's complete state at the last applied
+   * revision.
+   */
   public void local(Call call) {
     long known = Math.max(1, Math.max(store.settledRevision(), resolver.resolved()));
     // Stay below every revision at which a transaction may still commit. If the query names a
@@ -203,7 +207,8 @@ public final class Reader {
   /**
    * Counts the keys of a range for the region itself.
    *
-   * @param revision everything up to it must be applied in the range, and no lock there may commit at or below it
+   * @param revision everything up to it must be applied in the range, and no lock there may commit
+   *     at or below it
    * @param then receives the response, on any thread
    */
   public void count(KeyRange range, long revision, Consumer<Response> then) {
@@ -234,7 +239,7 @@ public final class Reader {
       context.post(() -> evaluateOrSubmit(call, revision, resultBytes));
     } else {
       // A command cannot be evaluated in slices.
-      var unused = onThread(scanThreads, call, () -> evaluateOrSubmit(call, revision, resultBytes));
+      onThread(scanThreads, call, () -> evaluateOrSubmit(call, revision, resultBytes));
     }
   }
 
@@ -244,11 +249,14 @@ public final class Reader {
     } else if (call.footprint().isPoints()) {
       context.post(() -> range(call, revision));
     } else {
-      var unused = onThread(readerThreads, call, () -> range(call, revision));
+      onThread(readerThreads, call, () -> range(call, revision));
     }
   }
 
-  /** Returns whether the cache has the result now. A concurrent write of the key may still cause one lookup. */
+  /**
+   * Returns whether the cache has the result now. A concurrent write of the key may still cause one
+   * lookup.
+   */
   private boolean isCached(RangeQuery query, long current) {
     Version newest = query.range().isSingle() ? store.cached(query.range().start()) : null;
     return newest != null
@@ -276,10 +284,11 @@ public final class Reader {
   }
 
   /**
-   * Returns whether the read has seen all data of the region. If not, fails the call, so that the client retries. After
-   * the last check of the call's keys, the replica may have been destroyed, replaced by a snapshot, or split: removed
-   * data would appear as absent keys. The GC safe point may also have passed the revision. It is raised before any
-   * version is removed, so the check finds every such read.
+   * Returns whether the read has seen all data of the region. If not, fails the call, so that the
+   * client retries. After the last check of the call's keys, the replica may have been destroyed,
+   * replaced by a snapshot, or split: removed data would appear as absent keys. The GC safe point
+   * may also have passed the revision. It is raised before any version is removed, so the check
+   * finds every such read.
    *
    * @param readMark value of {@link RegionStore#readMark} before the read
    * @param revision revision of the read

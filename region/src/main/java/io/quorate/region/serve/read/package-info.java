@@ -1,4 +1,7 @@
-/** The read path of a region: confirms the leadership, waits for writes in flight, and executes the reads. */
+/**
+ * The read path of a region: confirms the leadership, waits for writes in flight, and executes the
+ * reads.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.serve.read;

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the tombstones of committed range deletions: in short turns of the background budget, and at once for a key that a write
- * needs. Runs on the region's mailbox.
+ * Writes the tombstones of committed range deletions: in short turns of the background budget, and
+ * at once for a key that a write needs. Runs on the region's mailbox.
  */
 /*
  * Tombstones are numbered in key order. So a step in the middle of a lock needs the number of live keys before it. The leader counts
@@ -150,7 +150,8 @@ public final class DeletionSteps {
   }
 
   /**
-   * Delays a write until those of its single keys that are in a deleted range have their tombstones.
+   * Delays a write until those of its single keys that are in a deleted range have their
+   * tombstones.
    *
    * @param then continues the write. After a failure its keys may still be locked
    * @return false if the write need not or cannot wait

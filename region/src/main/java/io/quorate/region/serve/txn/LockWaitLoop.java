@@ -32,8 +32,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Queues requests that wait for locks at a region's leader. Rejects prewrites of keys that another transaction has its
- * turn to lock. Runs on the region's mailbox, except for methods marked otherwise.
+ * Queues requests that wait for locks at a region's leader. Rejects prewrites of keys that another
+ * transaction has its turn to lock. Runs on the region's mailbox, except for methods marked
+ * otherwise.
  */
 public final class LockWaitLoop {
   /** A waiting request and its continuation. */
@@ -46,8 +47,8 @@ public final class LockWaitLoop {
   }
 
   /**
-   * How long a transaction may keep its turn at a key. Long enough to wait for its turn at other keys in the meantime.
-   * A client that dies during its turn delays the others by this time.
+   * How long a transaction may keep its turn at a key. Long enough to wait for its turn at other
+   * keys in the meantime. A client that dies during its turn delays the others by this time.
    */
   private static final long RESERVATION_NANOS = 400_000_000;
 
@@ -67,9 +68,7 @@ public final class LockWaitLoop {
   private volatile boolean awaited;
   private volatile boolean reserved;
 
-  /**
-   * @param ages returns the age of a transaction's locks in milliseconds
-   */
+  /** @param ages returns the age of a transaction's locks in milliseconds */
   LockWaitLoop(RegionContext context, ToLongFunction<TxnId> ages) {
     this.context = context;
     this.store = context.store();
@@ -281,7 +280,10 @@ public final class LockWaitLoop {
         && contested.overlaps(lock.range(), context.now());
   }
 
-  /** Like the other method, and refuses yielding read locks for which a writer would have to wait again. */
+  /**
+   * Like the other method, and refuses yielding read locks for which a writer would have to wait
+   * again.
+   */
   public Optional<Refusal> check(LockHolder holder, ReadWriteSet what) {
     return what.reads().stream()
         .filter(range -> mustYield(new ReadLock(range, holder)))
@@ -293,7 +295,8 @@ public final class LockWaitLoop {
   /**
    * Returns a refusal if another transaction has its turn at one of the keys, or has reserved it.
    *
-   * @param atOnce whether the write commits immediately without locks; it then gives up its turns at these keys
+   * @param atOnce whether the write commits immediately without locks; it then gives up its turns
+   *     at these keys
    */
   public Optional<Refusal> check(TxnId txn, ReadWriteSet what, boolean atOnce) {
     if (reserved) {

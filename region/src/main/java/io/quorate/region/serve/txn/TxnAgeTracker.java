@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks how long this leader has seen locks of each transaction, and until when the coordinator counts as alive.
- * Thread-safe.
+ * Tracks how long this leader has seen locks of each transaction, and until when the coordinator
+ * counts as alive. Thread-safe.
  */
 /*
  * A new leader starts without any data, so that no transaction expires too early. If a live coordinator is taken for
@@ -20,7 +20,8 @@ public final class TxnAgeTracker {
    * State of a transaction with locks in this region.
    *
    * @param since when its locks were first seen
-   * @param aliveUntil end of the time that the last heartbeat covers; {@code since} without a heartbeat
+   * @param aliveUntil end of the time that the last heartbeat covers; {@code since} without a
+   *     heartbeat
    */
   private record Known(long since, long aliveUntil) {}
 
@@ -60,7 +61,10 @@ public final class TxnAgeTracker {
     return Math.max(0, end) / 1_000_000;
   }
 
-  /** Records a heartbeat of the coordinator. The transaction counts as alive at least until the given time. */
+  /**
+   * Records a heartbeat of the coordinator. The transaction counts as alive at least until the
+   * given time.
+   */
   void heartbeat(TxnId txn, long now, long until) {
     known.merge(
         txn,

@@ -35,8 +35,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries about transactions that hold locks in a region while this replica is the leader: their state,
- * heartbeats and expired locks. Runs on the region's mailbox, except for methods marked as thread-safe.
+ * Answers queries about transactions that hold locks in a region while this replica is the leader:
+ * their state, heartbeats and expired locks. Runs on the region's mailbox, except for methods
+ * marked as thread-safe.
  */
 public final class TxnLoop {
   /**
@@ -51,14 +52,14 @@ public final class TxnLoop {
   }
 
   /**
-   * How long the record of a committed transaction is left to its coordinator. The coordinator deletes it after all
-   * keys are committed. Until then it may still request the outcome.
+   * How long the record of a committed transaction is left to its coordinator. The coordinator
+   * deletes it after all keys are committed. Until then it may still request the outcome.
    */
   private static final long RECORD_TIMEOUT_MILLIS = 60_000;
 
   /**
-   * Minimum time between two pushes of a transaction. Without it, steady readers could keep the coordinator from
-   * committing forever.
+   * Minimum time between two pushes of a transaction. Without it, steady readers could keep the
+   * coordinator from committing forever.
    */
   private static final long PUSH_PAUSE_NANOS = 100_000_000;
 
@@ -93,7 +94,10 @@ public final class TxnLoop {
         && lockWaits.isIdle();
   }
 
-  /** Starts the age of new transactions, removes those without locks or records, and serves waiting requests. */
+  /**
+   * Starts the age of new transactions, removes those without locks or records, and serves waiting
+   * requests.
+   */
   public void tick(long now) {
     if (context.term() == 0) {
       ages.clear();
@@ -117,7 +121,8 @@ public final class TxnLoop {
    * A transaction whose coordinator seems to be dead.
    *
    * @param ranges ranges of its locks in this region
-   * @param old whether its locks have exceeded their TTL; if false, only its committed record is left here
+   * @param old whether its locks have exceeded their TTL; if false, only its committed record is
+   *     left here
    */
   public record Overdue(TxnId txn, long start, Bytes primary, List<KeyRange> ranges, boolean old) {}
 
@@ -145,7 +150,10 @@ public final class TxnLoop {
     return List.copyOf(found.values());
   }
 
-  /** Returns transactions whose yielding locks have kept a writer waiting, at most {@code limit}. Thread-safe. */
+  /**
+   * Returns transactions whose yielding locks have kept a writer waiting, at most {@code limit}.
+   * Thread-safe.
+   */
   public List<Overdue> yielding(int limit) {
     LockTable locks = store.locks();
     return locks.holders().stream()
@@ -309,7 +317,9 @@ public final class TxnLoop {
     }
   }
 
-  /** Proposes a command that decides the transaction. Its outcome becomes the response of the call. */
+  /**
+   * Proposes a command that decides the transaction. Its outcome becomes the response of the call.
+   */
   private void submit(Call call, TransactionCommand command, long ttlLeft) {
     writes.add(call.as(command, response -> {
       if (ttlLeft > 0 && response.getTxnState().hasLive()) {

@@ -1,4 +1,7 @@
-/** Transactions at the leader of a region: state queries, heartbeats, expired locks and waits for locks. */
+/**
+ * Transactions at the leader of a region: state queries, heartbeats, expired locks and waits for
+ * locks.
+ */
 @Internal
 @NullMarked
 package io.quorate.region.serve.txn;

@@ -1,5 +1,6 @@
 package io.quorate.region.serve.watch;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleState;
 import io.quorate.region.order.ResolvedRevision;
@@ -13,11 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Advances the resolved revisions of a store's regions. One request to the oracle serves all regions: immediately when
- * a watcher waits and the store knows no newer revision, and periodically for regions led by this store. Thread-safe; never blocks.
+ * Advances the resolved revisions of a store's regions. One request to the oracle serves all
+ * regions: immediately when a watcher waits and the store knows no newer revision, and periodically
+ * for regions led by this store. Thread-safe; never blocks.
  */
 public final class ResolvedRevisionLoop {
-  /** Regions without watchers that one periodic round covers. Their resolved revisions only let followers serve reads of the past. */
+  /**
+   * Regions without watchers that one periodic round covers. Their resolved revisions only let
+   * followers serve reads of the past.
+   */
   private static final int UNWATCHED_PER_ROUND = 32;
 
   private final Oracle oracle;
@@ -32,8 +37,8 @@ public final class ResolvedRevisionLoop {
   }
 
   /**
-   * Requests a newer resolved revision. It is determined here if this store leads the region, and requested from the
-   * leader otherwise.
+   * Requests a newer resolved revision. It is determined here if this store leads the region, and
+   * requested from the leader otherwise.
    */
   public void want(WatchedRegion region) {
     OracleState known = oracle.newestKnown();
@@ -50,8 +55,8 @@ public final class ResolvedRevisionLoop {
   }
 
   /**
-   * Called after the region has applied entries. If other stores wait for its resolved revisions, the leader determines
-   * a new one immediately.
+   * Called after the region has applied entries. If other stores wait for its resolved revisions,
+   * the leader determines a new one immediately.
    */
   void applied(WatchedRegion region) {
     if (followers.isListenedTo(region.descriptor().id()) && region.leading()) {
@@ -59,7 +64,10 @@ public final class ResolvedRevisionLoop {
     }
   }
 
-  /** Called when a resolved revision was determined on this store. Reports it to the other stores that need it. */
+  /**
+   * Called when a resolved revision was determined on this store. Reports it to the other stores
+   * that need it.
+   */
   void onResolved(WatchedRegion region, ResolvedRevision resolvedRevision) {
     followers.onResolved(region, resolvedRevision);
   }
@@ -76,9 +84,10 @@ public final class ResolvedRevisionLoop {
   }
 
   /**
-   * Requests resolved revisions for the regions that this store leads, for those without watchers in turn, and sends the latest ones to their followers.
-   * Also sends a request for each followed region with watchers here, so that its leader reports every change
-   * immediately. Called periodically.
+   * Requests resolved revisions for the regions that this store leads, for those without watchers
+   * in turn, and sends the latest ones to their followers. Also sends a request for each followed
+   * region with watchers here, so that its leader reports every change immediately. Called
+   * periodically.
    */
   public void wantAll(Collection<? extends WatchedRegion> regions) {
     List<? extends WatchedRegion> led =
@@ -108,7 +117,7 @@ public final class ResolvedRevisionLoop {
     List<WatchedRegion> requested = new ArrayList<>();
     wanted.removeIf(requested::add);
     // If the request fails, the next tick requests it again for watchers that still wait.
-    var unused = oracle.current().whenComplete((state, failure) -> {
+    Futures.onComplete(oracle.current(), (state, failure) -> {
       requestInFlight.set(false);
       if (state != null) {
         requested.forEach(region -> region.resolver().advance(state));

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Message about resolved revisions between two stores. The first byte distinguishes it from other messages.
+ * Message about resolved revisions between two stores. The first byte distinguishes it from other
+ * messages.
  *
  * @param requests regions whose resolved revisions the sender requests
  * @param revisions resolved revisions of regions that the sender leads

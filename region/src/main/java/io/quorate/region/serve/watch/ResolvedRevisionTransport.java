@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges resolved revisions with other stores. Sends those of regions led here, and requests those of regions
- * followed here. Everything for one store is one message. Messages may be lost, late or duplicated: a resolved revision
- * stays valid, and requests are repeated. Thread-safe; sends on the executor.
+ * Exchanges resolved revisions with other stores. Sends those of regions led here, and requests
+ * those of regions followed here. Everything for one store is one message. Messages may be lost,
+ * late or duplicated: a resolved revision stays valid, and requests are repeated. Thread-safe;
+ * sends on the executor.
  */
 public final class ResolvedRevisionTransport {
   private static final Logger LOG = LoggerFactory.getLogger(ResolvedRevisionTransport.class);
@@ -36,8 +37,8 @@ public final class ResolvedRevisionTransport {
   private static final int MAX_REGIONS = 500;
 
   /**
-   * Number of {@link #broadcast} calls during which a store receives every new resolved revision after it has requested
-   * one: it may have watchers.
+   * Number of {@link #broadcast} calls during which a store receives every new resolved revision
+   * after it has requested one: it may have watchers.
    */
   private static final int SUBSCRIPTION_ROUNDS = 10;
 
@@ -57,7 +58,10 @@ public final class ResolvedRevisionTransport {
   private Map<StoreId, Set<RegionId>> requestsToSend = new HashMap<>();
 
   private Map<StoreId, Map<RegionId, ResolvedRevision>> revisionsToSend = new HashMap<>();
-  /** Regions whose commit index is sent as well, since a follower there waits for the resolved revision. */
+  /**
+   * Regions whose commit index is sent as well, since a follower there waits for the resolved
+   * revision.
+   */
   private Map<StoreId, Set<WatchedRegion>> commitIndexesToSend = new HashMap<>();
 
   @GuardedBy("this")
@@ -110,7 +114,10 @@ public final class ResolvedRevisionTransport {
     sendSoon();
   }
 
-  /** Sends the latest resolved revisions of the given regions to all their followers. Called periodically. */
+  /**
+   * Sends the latest resolved revisions of the given regions to all their followers. Called
+   * periodically.
+   */
   void broadcast(Iterable<? extends WatchedRegion> led) {
     synchronized (this) {
       listening.values().forEach(stores -> {

@@ -1,5 +1,6 @@
 package io.quorate.region.serve.watch;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.StoreId;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicatedLog;
@@ -14,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the resolved revision of one region. The order matters: first the oracle's revision, then a ReadIndex,
- * then the region epoch, then the writes in flight. Runs on the region's mailbox, except for methods marked otherwise.
+ * Determines the resolved revision of one region. The order matters: first the oracle's revision,
+ * then a ReadIndex, then the region epoch, then the writes in flight. Runs on the region's mailbox,
+ * except for methods marked otherwise.
  */
 public final class Resolver {
   private final RegionContext context;
@@ -26,8 +28,8 @@ public final class Resolver {
   private final Runnable applied;
   private volatile ResolvedRevision newest = ResolvedRevision.NOTHING;
   /**
-   * Resolved revision from the leader that refers to entries which this replica has not applied yet. Written on the
-   * mailbox.
+   * Resolved revision from the leader that refers to entries which this replica has not applied
+   * yet. Written on the mailbox.
    */
   private volatile ResolvedRevision awaitingApply = ResolvedRevision.NOTHING;
   /** Whether a ReadIndex is in progress. The next one uses the oracle state in {@link #waiting}. */
@@ -56,15 +58,16 @@ public final class Resolver {
   }
 
   /**
-   * Returns the greatest resolved revision whose entries are all applied here. It is valid only for its epoch version,
-   * which the caller must compare. Thread-safe.
+   * Returns the greatest resolved revision whose entries are all applied here. It is valid only for
+   * its epoch version, which the caller must compare. Thread-safe.
    */
   public ResolvedRevision newest() {
     return newest;
   }
 
   /**
-   * Determines a new resolved revision. Has no effect on a replica that is not the leader. Thread-safe.
+   * Determines a new resolved revision. Has no effect on a replica that is not the leader.
+   * Thread-safe.
    *
    * @param current any response of the oracle; the resolved revision will not be above it
    */
@@ -85,15 +88,18 @@ public final class Resolver {
     return attempted.get();
   }
 
-  /** Returns the resolved revision for the region's current epoch version; 0 if there is none. Thread-safe. */
+  /**
+   * Returns the resolved revision for the region's current epoch version; 0 if there is none.
+   * Thread-safe.
+   */
   public long resolved() {
     ResolvedRevision known = newest;
     return known.epochVersion() == context.descriptor().epoch().version() ? known.revision() : 0;
   }
 
   /**
-   * Receives a resolved revision from the region's leader. It takes effect when this replica has applied as much as the
-   * leader had. Thread-safe.
+   * Receives a resolved revision from the region's leader. It takes effect when this replica has
+   * applied as much as the leader had. Thread-safe.
    */
   void onLeaderResolved(ResolvedRevision resolvedRevision) {
     context.post(() -> {
@@ -108,7 +114,10 @@ public final class Resolver {
     tick();
   }
 
-  /** Checks whether a resolved revision from the leader can take effect. Called after each batch and periodically. */
+  /**
+   * Checks whether a resolved revision from the leader can take effect. Called after each batch and
+   * periodically.
+   */
   void tick() {
     if (isWaiting()) {
       context.post(this::takeOver);
@@ -116,8 +125,8 @@ public final class Resolver {
   }
 
   /**
-   * Sends the commit index to the store, so that its replica can apply what the resolved revisions refer to.
-   * Thread-safe.
+   * Sends the commit index to the store, so that its replica can apply what the resolved revisions
+   * refer to. Thread-safe.
    */
   void sendCommitIndex(StoreId store) {
     raft.sendCommitIndex(store.value());
@@ -145,8 +154,8 @@ public final class Resolver {
       waiting = waiting == null || waiting.revision() < current.revision() ? current : waiting;
     } else {
       confirming = true;
-      var unused = raft.readIndex()
-          .whenComplete((point, failure) -> context.post(() -> end(current, point)));
+      Futures.onComplete(
+          raft.readIndex(), (point, failure) -> context.post(() -> end(current, point)));
     }
   }
 

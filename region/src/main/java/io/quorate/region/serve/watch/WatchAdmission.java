@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
- * Admits new watches to one region, or rejects them with a hint where to continue. Runs on the region's mailbox, except
- * for methods marked as thread-safe.
+ * Admits new watches to one region, or rejects them with a hint where to continue. Runs on the
+ * region's mailbox, except for methods marked as thread-safe.
  */
 public final class WatchAdmission {
   /** A write that is stuck delays the response to a watcher for at most this many ticks. */
@@ -28,7 +28,10 @@ public final class WatchAdmission {
   private final Predicate<Runnable> mailbox;
   private final InFlightWrites inFlight;
 
-  /** Whether a write is in flight. It would hold a resolved revision back, and its entry brings one at no cost. */
+  /**
+   * Whether a write is in flight. It would hold a resolved revision back, and its entry brings one
+   * at no cost.
+   */
   private volatile boolean writing;
 
   /**
@@ -79,8 +82,8 @@ public final class WatchAdmission {
   }
 
   /**
-   * Admits a watcher if this replica is the leader or the watcher accepts any replica. Rejects it otherwise.
-   * Thread-safe.
+   * Admits a watcher if this replica is the leader or the watcher accepts any replica. Rejects it
+   * otherwise. Thread-safe.
    */
   public void submit(WatchRegistration ticket) {
     if (!mailbox.test(() -> admit(ticket))) {
@@ -114,14 +117,20 @@ public final class WatchAdmission {
     }
   }
 
-  /** Thread-safe. The hub records the watcher first, so either this method or {@link #pump} serves it. */
+  /**
+   * Thread-safe. The hub records the watcher first, so either this method or {@link #pump} serves
+   * it.
+   */
   private void resolveUnlessWriting() {
     if (!writing) {
       wantResolved.run();
     }
   }
 
-  /** Requests a resolved revision for watchers that the last write has left waiting. Called after a batch of tasks. */
+  /**
+   * Requests a resolved revision for watchers that the last write has left waiting. Called after a
+   * batch of tasks.
+   */
   public void pump() {
     boolean now = inFlight.lowestRevision() != Long.MAX_VALUE;
     if (now != writing) {
@@ -133,8 +142,8 @@ public final class WatchAdmission {
   }
 
   /**
-   * Requests resolved revisions again for watchers that still wait, and checks those received from the leader. Called
-   * every tick. Thread-safe.
+   * Requests resolved revisions again for watchers that still wait, and checks those received from
+   * the leader. Called every tick. Thread-safe.
    */
   public void tick() {
     resolver.tick();

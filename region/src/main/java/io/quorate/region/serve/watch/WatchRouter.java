@@ -1,5 +1,6 @@
 package io.quorate.region.serve.watch;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.region.oracle.Oracle;
@@ -9,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Passes new watches to their regions. A new watch first waits for the oracle's current state: only this state includes
- * every compaction acknowledged before the watch was requested, on whichever store. A resumed watch was checked when it
- * started. Thread-safe; never blocks.
+ * Passes new watches to their regions. A new watch first waits for the oracle's current state: only
+ * this state includes every compaction acknowledged before the watch was requested, on whichever
+ * store. A resumed watch was checked when it started. Thread-safe; never blocks.
  *
  * @param regions finds a region of this store
  */
@@ -23,7 +24,7 @@ public record WatchRouter(Oracle oracle, Function<RegionId, Optional<WatchAdmiss
       enter(ticket);
       return;
     }
-    var unused = oracle.current().whenComplete((state, failure) -> {
+    Futures.onComplete(oracle.current(), (state, failure) -> {
       if (failure == null) {
         enter(ticket);
       } else {

@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that share one log entry, from the request for their revisions to their outcomes. Owned by the region's
- * mailbox.
+ * Writes that share one log entry, from the request for their revisions to their outcomes. Owned by
+ * the region's mailbox.
  */
 final class Batch {
   /** Progress of a batch. */
@@ -105,7 +105,9 @@ final class Batch {
     return drawn;
   }
 
-  /** Returns the log command of the call at the given position; see {@link IdempotencyKey#proposed}. */
+  /**
+   * Returns the log command of the call at the given position; see {@link IdempotencyKey#proposed}.
+   */
   LoggedCommand command(int place, long epochVersion, long lastingFrom) {
     Call call = calls.get(place);
     Command command = call.command();
@@ -126,7 +128,10 @@ final class Batch {
     return new LoggedCommand(revisionBatch().first(), epochVersion, IdempotencyKey.NONE, NOTHING);
   }
 
-  /** Lets the mailbox read the heads of the puts and compares while PD assigns the revisions. A failed read stops the replica, as in apply. */
+  /**
+   * Lets the mailbox read the heads of the puts and compares while PD assigns the revisions. A
+   * failed read stops the replica, as in apply.
+   */
   void requestHints(RegionContext context) {
     List<Bytes> keys = new ArrayList<>(calls.size());
     for (Call call : calls) {

@@ -1,5 +1,6 @@
 package io.quorate.region.serve.write;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
@@ -10,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers a region's leadership without leaving writes with an unknown outcome. Delays new writes, waits for those in
- * flight, then lets the target campaign. Runs on the region's mailbox.
+ * Transfers a region's leadership without leaving writes with an unknown outcome. Delays new
+ * writes, waits for those in flight, then lets the target campaign. Runs on the region's mailbox.
  */
 public final class Handover {
   private final RegionContext context;
@@ -24,7 +25,8 @@ public final class Handover {
   private long since;
 
   /**
-   * @param pauseNanos time after which delayed writes continue if no other replica has become leader
+   * @param pauseNanos time after which delayed writes continue if no other replica has become
+   *     leader
    */
   public Handover(RegionContext context, ReplicatedLog<EntryResult> raft, long pauseNanos) {
     this.context = context;
@@ -50,8 +52,9 @@ public final class Handover {
   }
 
   /**
-   * Continues the transfer if possible. Writes never settle on a leader that cannot reach PD. After half of the pause
-   * the transfer therefore starts if all writes still wait for revisions: clients can retry them at the next leader.
+   * Continues the transfer if possible. Writes never settle on a leader that cannot reach PD. After
+   * half of the pause the transfer therefore starts if all writes still wait for revisions: clients
+   * can retry them at the next leader.
    *
    * @param writes write path of the region
    */
@@ -67,7 +70,7 @@ public final class Handover {
     } else if (!requested && isReady(writes)) {
       requested = true;
       CompletableFuture<Void> done = transferred;
-      var unused = raft.transferLeadership(target).whenComplete((ok, failure) -> {
+      Futures.onComplete(raft.transferLeadership(target), (ok, failure) -> {
         if (failure == null) {
           done.complete(null);
         } else {

@@ -8,8 +8,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Tracks the batches of one region that may still be applied. Reads and resolved revisions wait for them. Runs on the
- * region's mailbox.
+ * Tracks the batches of one region that may still be applied. Reads and resolved revisions wait for
+ * them. Runs on the region's mailbox.
  */
 public final class InFlightWrites {
   private final RegionContext context;
@@ -46,7 +46,9 @@ public final class InFlightWrites {
     return commands;
   }
 
-  /** Returns whether all batches still wait for revisions, so that none of them can be in the log. */
+  /**
+   * Returns whether all batches still wait for revisions, so that none of them can be in the log.
+   */
   boolean waitForOracleOnly() {
     return batches.stream()
         .allMatch(batch ->
@@ -70,7 +72,10 @@ public final class InFlightWrites {
     return blocks(readTerm, revision, reader);
   }
 
-  /** Returns the lowest revision at which a batch in flight may commit; {@link Long#MAX_VALUE} without one. */
+  /**
+   * Returns the lowest revision at which a batch in flight may commit; {@link Long#MAX_VALUE}
+   * without one.
+   */
   public long lowestRevision() {
     long lowest = Long.MAX_VALUE;
     for (int i = 0; i < batches.size(); i++) {
@@ -115,8 +120,8 @@ public final class InFlightWrites {
   }
 
   /**
-   * Removes batches with an unknown outcome whose outcome is decided now. Batches of earlier terms are decided when the
-   * leader of the given term has applied an entry of its own.
+   * Removes batches with an unknown outcome whose outcome is decided now. Batches of earlier terms
+   * are decided when the leader of the given term has applied an entry of its own.
    */
   void dropSuperseded(long term) {
     long applied = context.appliedRevision();

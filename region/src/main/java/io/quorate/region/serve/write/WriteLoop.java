@@ -1,5 +1,6 @@
 package io.quorate.region.serve.write;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
@@ -30,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write path of one region. Queues commands, requests their revisions from the oracle, and proposes them in the
- * order of these requests. Each batch belongs to the term in which its revisions were requested. Runs on the region's
- * mailbox.
+ * The write path of one region. Queues commands, requests their revisions from the oracle, and
+ * proposes them in the order of these requests. Each batch belongs to the term in which its
+ * revisions were requested. Runs on the region's mailbox.
  */
 public final class WriteLoop implements WriteQueue {
   private static final Logger LOG = LoggerFactory.getLogger(WriteLoop.class);
@@ -53,7 +54,9 @@ public final class WriteLoop implements WriteQueue {
   private long queuedBytes;
   /** Batches that are not proposed yet, in the order of their requests to the oracle. */
   private final ArrayDeque<Batch> awaitingProposal = new ArrayDeque<>();
-  /** The term in which this replica is the leader and has applied all earlier entries; 0 if none. */
+  /**
+   * The term in which this replica is the leader and has applied all earlier entries; 0 if none.
+   */
   private long term;
 
   private long lastProposed;
@@ -127,7 +130,10 @@ public final class WriteLoop implements WriteQueue {
     return inFlight.active() == 0;
   }
 
-  /** Returns whether all batches in flight still wait for revisions, so that none of them can be in the log. */
+  /**
+   * Returns whether all batches in flight still wait for revisions, so that none of them can be in
+   * the log.
+   */
   boolean waitsForOracleOnly() {
     return inFlight.waitForOracleOnly();
   }
@@ -152,10 +158,10 @@ public final class WriteLoop implements WriteQueue {
   }
 
   /**
-   * Returns whether the queued commands start a new entry now instead of waiting for the entries in flight: if few
-   * writes are in flight in the region, or the queue fills an entry. An entry costs the replicas, the
-   * oracle and the disks about the same, whatever its size. With many writers, few large entries are faster; with few
-   * writers, many small parallel ones are.
+   * Returns whether the queued commands start a new entry now instead of waiting for the entries in
+   * flight: if few writes are in flight in the region, or the queue fills an entry. An entry costs
+   * the replicas, the oracle and the disks about the same, whatever its size. With many writers,
+   * few large entries are faster; with few writers, many small parallel ones are.
    */
   private boolean isWorthAnEntry() {
     return inFlight.active() == 0 || inFlight.activeCommands() < FEW_COMMANDS || fillsAnEntry();
@@ -217,9 +223,9 @@ public final class WriteLoop implements WriteQueue {
     inFlight.add(batch);
     awaitingProposal.addLast(batch);
     batch.requestHints(context);
-    var unused = oracle
-        .next(Math.max(1, calls.size()), Call.traces(calls))
-        .whenComplete((revisionBatch, failure) ->
+    Futures.onComplete(
+        oracle.next(Math.max(1, calls.size()), Call.traces(calls)),
+        (revisionBatch, failure) ->
             context.postNonBlocking(() -> onRevisions(batch, revisionBatch, failure)));
   }
 
@@ -282,9 +288,9 @@ public final class WriteLoop implements WriteQueue {
     batch.enter(Batch.Stage.PROPOSED, now);
     calls.forEach(call -> call.reached(StageTimes.Stage.REVISION, now));
     boolean handled = batch.hasOutcomeHandler();
-    var unused = raft.propose(
-            batch.encode(LogCommands.of(context.descriptor().epoch(), commands)), term)
-        .whenComplete((result, failure) -> {
+    Futures.onComplete(
+        raft.propose(batch.encode(LogCommands.of(context.descriptor().epoch(), commands)), term),
+        (result, failure) -> {
           Runnable task = () -> onProposed(batch, result, failure);
           // Outcome handlers may read leases from disk.
           if (handled) {
@@ -372,7 +378,10 @@ public final class WriteLoop implements WriteQueue {
     }
   }
 
-  /** Called when this replica is the leader of the term and has applied everything that earlier terms committed. */
+  /**
+   * Called when this replica is the leader of the term and has applied everything that earlier
+   * terms committed.
+   */
   public void onLeading(long newTerm) {
     term = newTerm;
     lastProposed = context.appliedRevision();
@@ -390,8 +399,8 @@ public final class WriteLoop implements WriteQueue {
   }
 
   /**
-   * Responds to all proposed writes before the replica is closed, since their outcomes will not be reported any more.
-   * They may still be applied.
+   * Responds to all proposed writes before the replica is closed, since their outcomes will not be
+   * reported any more. They may still be applied.
    */
   public void abandon() {
     RegionError error =
@@ -400,8 +409,8 @@ public final class WriteLoop implements WriteQueue {
   }
 
   /**
-   * Queues all batches again that are not proposed yet. Revisions are valid only in the term in which they were
-   * requested.
+   * Queues all batches again that are not proposed yet. Revisions are valid only in the term in
+   * which they were requested.
    */
   private void requeueUnproposed() {
     while (!awaitingProposal.isEmpty()) {
@@ -412,8 +421,8 @@ public final class WriteLoop implements WriteQueue {
   }
 
   /**
-   * Called after the range has changed. Redirects waiting writes for moved keys. Proposed writes are checked when they
-   * are applied.
+   * Called after the range has changed. Redirects waiting writes for moved keys. Proposed writes
+   * are checked when they are applied.
    */
   public void onSplit() {
     for (Call call : queue) {
@@ -459,7 +468,10 @@ public final class WriteLoop implements WriteQueue {
     }
   }
 
-  /** Proposes an empty entry after a proposal with an unknown outcome. When it is applied, the outcome is decided. */
+  /**
+   * Proposes an empty entry after a proposal with an unknown outcome. When it is applied, the
+   * outcome is decided.
+   */
   private void fence(long now) {
     inFlight.dropSuperseded(term);
     if (term == 0 || inFlight.active() > 0) {

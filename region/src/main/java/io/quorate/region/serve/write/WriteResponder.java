@@ -11,8 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Responds to applied writes. A result that apply has deferred, or that finds no memory now, is read from the history when
- * its memory is reserved. Runs on the region's mailbox, and reads ranges on the scan threads.
+ * Responds to applied writes. A result that apply has deferred, or that finds no memory now, is
+ * read from the history when its memory is reserved. Runs on the region's mailbox, and reads ranges
+ * on the scan threads.
  */
 public final class WriteResponder {
   private final RegionContext context;

@@ -7,7 +7,10 @@ import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
 import java.util.function.LongSupplier;
 
-/** Counts a range of one region with the help of its {@link KeyCounts}: reads only keys outside of known blocks. */
+/**
+ * Counts a range of one region with the help of its {@link KeyCounts}: reads only keys outside of
+ * known blocks.
+ */
 public final class BlockCounter implements KeyCounter {
   /** Deleted keys may lie between live ones: so many keys are looked at in one step at most. */
   private static final int MAX_STEP = 2048;

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Exact numbers of live keys in blocks of a region, so that a count reads few keys. In memory only: reads measure the blocks, and
- * apply updates them. Thread-safe.
+ * Exact numbers of live keys in blocks of a region, so that a count reads few keys. In memory only:
+ * reads measure the blocks, and apply updates them. Thread-safe.
  */
 /*
  * A block holds the number of keys that are live after everything applied so far, and the revision of its last birth or death. The
@@ -157,8 +157,8 @@ public final class KeyCounts {
   }
 
   /**
-   * What is known of the first keys of a range, as of a revision up to which everything is applied. A {@link Measurement} must be
-   * ended.
+   * What is known of the first keys of a range, as of a revision up to which everything is applied.
+   * A {@link Measurement} must be ended.
    */
   synchronized Section first(KeyRange range, long revision) {
     Map.Entry<Bytes, Block> at = blocks.floorEntry(range.start());

@@ -11,12 +11,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the newest versions of keys over all regions of a store, including tombstones and absent keys. A hit needs no
- * native call. Limited by bytes. Apply writes through it; readers fill it only under the rule of {@code ApplySequence}.
- * Thread-safe.
+ * Caches the newest versions of keys over all regions of a store, including tombstones and absent
+ * keys. A hit needs no native call. Limited by bytes. Apply writes through it; readers fill it only
+ * under the rule of {@code ApplySequence}. Thread-safe.
  *
- * <p>Only reads add keys, since most replicas are never read. Repeated writes of a key update the same {@link Cell}: new objects
- * would live long enough to burden the garbage collector.
+ * <p>Only reads add keys, since most replicas are never read. Repeated writes of a key update the
+ * same {@link Cell}: new objects would live long enough to burden the garbage collector.
  */
 public final class NewestCache {
   /** Approximate size of an entry without its bytes: cache node, key, cell and array headers. */
@@ -50,8 +50,8 @@ public final class NewestCache {
   }
 
   /**
-   * Returns the head with its value; null if it is not cached. Used by apply. Does not count as a use
-   * of the entry, since the following write does.
+   * Returns the head with its value; null if it is not cached. Used by apply. Does not count as a
+   * use of the entry, since the following write does.
    */
   @Nullable
   public Head head(Bytes key) {
@@ -60,7 +60,8 @@ public final class NewestCache {
   }
 
   /**
-   * Updates a key that apply has just written. Readers can no longer store an older version, since the write has started.
+   * Updates a key that apply has just written. Readers can no longer store an older version, since
+   * the write has started.
    *
    * @param head with its value
    */
@@ -96,7 +97,9 @@ public final class NewestCache {
     }
   }
 
-  /** Removes a key that apply has just written. Waits for a reader that is storing an older version. */
+  /**
+   * Removes a key that apply has just written. Waits for a reader that is storing an older version.
+   */
   public void remove(Bytes key) {
     cells.asMap().compute(key, (same, cell) -> null);
   }
@@ -106,7 +109,10 @@ public final class NewestCache {
     cells.asMap().keySet().removeIf(range::contains);
   }
 
-  /** Newest version of a key. The cache counts the length of its value, which therefore never changes. Thread-safe. */
+  /**
+   * Newest version of a key. The cache counts the length of its value, which therefore never
+   * changes. Thread-safe.
+   */
   private static final class Cell {
     private long modRevision;
     private int sub;

@@ -20,15 +20,19 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * The blob files in which RocksDB keeps the long values of {@code data}, so that compactions do not rewrite them. RocksDB does not
- * know their size for a key range. So the family {@code sizes} has the length of each under its {@link VersionKey}. It serves only
- * estimates. Thread-safe. Blocks on disk I/O.
+ * The blob files in which RocksDB keeps the long values of {@code data}, so that compactions do not
+ * rewrite them. RocksDB does not know their size for a key range. So the family {@code sizes} has
+ * the length of each under its {@link VersionKey}. It serves only estimates. Thread-safe. Blocks on
+ * disk I/O.
  */
 public final class BlobFiles {
   /** Size at which a file is complete. */
   public static final int FILE_BYTES = 32 << 20;
 
-  /** Share of garbage above which the oldest files are rewritten. Doing that at all times would almost double the writes. */
+  /**
+   * Share of garbage above which the oldest files are rewritten. Doing that at all times would
+   * almost double the writes.
+   */
   private static final double MAX_GARBAGE = 0.4;
 
   /** The same share on a full disk. */
@@ -56,7 +60,10 @@ public final class BlobFiles {
     this.minBytes = minBytes;
   }
 
-  /** Lets flushes and compactions write values from this length on to blob files, until the database is closed. */
+  /**
+   * Lets flushes and compactions write values from this length on to blob files, until the database
+   * is closed.
+   */
   static BlobFiles enable(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
     BlobFiles files = new BlobFiles(database, sizes, minBytes);
     // RocksDB's limit is for the whole record. No shorter value may reach it.
@@ -75,7 +82,10 @@ public final class BlobFiles {
     return files;
   }
 
-  /** Records the length of a version's value if it is long. Returns the recorded length, otherwise 0. */
+  /**
+   * Records the length of a version's value if it is long. Returns the recorded length, otherwise
+   * 0.
+   */
   public int add(WriteBatchEncoder batch, Bytes key, Version version) {
     int length = version.value().length();
     if (length < minBytes) {
@@ -140,7 +150,8 @@ public final class BlobFiles {
   }
 
   /**
-   * Starts or stops the rewriting of the oldest files, by the share of garbage. Must be called regularly.
+   * Starts or stops the rewriting of the oldest files, by the share of garbage. Must be called
+   * regularly.
    *
    * @param shortage the free bytes of a disk that is below its reserve
    */
@@ -159,7 +170,10 @@ public final class BlobFiles {
     }
   }
 
-  /** On a full disk, the files of one compaction take at most half of the free space, or it is a single file that fits. */
+  /**
+   * On a full disk, the files of one compaction take at most half of the free space, or it is a
+   * single file that fits.
+   */
   static double shareToRewrite(long bytes, long garbage, long files, OptionalLong shortage) {
     if (files == 0
         || garbage <= bytes * (shortage.isPresent() ? MAX_GARBAGE_IF_SHORT : MAX_GARBAGE)) {

@@ -51,7 +51,10 @@ public final class DataRange {
     }
   }
 
-  /** Returns the last keys of those files of the family's deepest level that end inside the slice, in order. */
+  /**
+   * Returns the last keys of those files of the family's deepest level that end inside the slice,
+   * in order.
+   */
   public static List<Bytes> fileEnds(StoreDatabase database, RegionColumnRanges.FamilySlice slice) {
     List<SstFileMetaData> deepest =
         database.db().getColumnFamilyMetaData(database.family(slice.family())).levels().stream()
@@ -67,8 +70,8 @@ public final class DataRange {
   }
 
   /**
-   * Counts the deletions that have not yet been compacted with the versions they delete: in the files of the range, and
-   * in the memtables of all ranges.
+   * Counts the deletions that have not yet been compacted with the versions they delete: in the
+   * files of the range, and in the memtables of all ranges.
    */
   public static long removals(StoreDatabase database, RegionColumnRanges.FamilySlice slice) {
     RocksDB db = database.db();

@@ -14,7 +14,10 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/** Compares the {@link HeadIndex} of a replica with its versions, in one snapshot. Stateless. Blocks on disk I/O. */
+/**
+ * Compares the {@link HeadIndex} of a replica with its versions, in one snapshot. Stateless. Blocks
+ * on disk I/O.
+ */
 public final class HeadCheck {
   /** Maximum number of keys that one check returns. */
   public static final int MAX_KEYS = 20;

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 
 /**
- * The column family {@code heads}: {@code keyspace ‖ user key → } {@link Head}. It finds the newest version of a key of any
- * length with one filtered point read. A head either describes a version in {@code data}, or holds it
- * {@linkplain Head#inPlace in place}. Thread-safe.
+ * The column family {@code heads}: {@code keyspace ‖ user key → } {@link Head}. It finds the newest
+ * version of a key of any length with one filtered point read. A head either describes a version in
+ * {@code data}, or holds it {@linkplain Head#inPlace in place}. Thread-safe.
  */
 /*
  * Once the family exists, every apply write contains the heads of its keys. So a head that exists is the newest version, or

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
 /**
- * Iterates over a range in which every key has its head. Reads {@code data} only for long values and for heads above the
- * revision. Shows the state at its creation. Not thread-safe. Must be closed.
+ * Iterates over a range in which every key has its head. Reads {@code data} only for long values
+ * and for heads above the revision. Shows the state at its creation. Not thread-safe. Must be
+ * closed.
  */
 final class HeadWalk implements KeyWalk {
   private final RangeIterators iterators;

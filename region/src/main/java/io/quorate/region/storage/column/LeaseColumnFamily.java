@@ -22,13 +22,15 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * Reads and writes a region's records in the column family {@code lease}, and merges, copies and deletes them
- * with the region. {@link RegistrationSplit} splits them. Stateless.
+ * Reads and writes a region's records in the column family {@code lease}, and merges, copies and
+ * deletes them with the region. {@link RegistrationSplit} splits them. Stateless.
  *
- * <p>There are four kinds of records. {@code h ‖ lease → }{@link LeaseRecord} is stored by key like data, with the
- * lease id as key. {@code k ‖ lease ‖ user key → ∅} indexes a key under its lease, and belongs to the region of the
- * key. {@code r ‖ region ‖ lease → }{@link Registration} registers a lease in a region. Every index entry has a
- * registration in its region. So a region's index entries can be found, although those of all regions are mixed. {@code t ‖ user key → }{@link KeyExpiry} indexes a key with a time to live, and is stored by key like data.
+ * <p>There are four kinds of records. {@code h ‖ lease → }{@link LeaseRecord} is stored by key like
+ * data, with the lease id as key. {@code k ‖ lease ‖ user key → ∅} indexes a key under its lease,
+ * and belongs to the region of the key. {@code r ‖ region ‖ lease → }{@link Registration} registers
+ * a lease in a region. Every index entry has a registration in its region. So a region's index
+ * entries can be found, although those of all regions are mixed. {@code t ‖ user key →
+ * }{@link KeyExpiry} indexes a key with a time to live, and is stored by key like data.
  */
 public final class LeaseColumnFamily {
   static final byte OWNED = 'h';
@@ -74,7 +76,10 @@ public final class LeaseColumnFamily {
     return range.isUnbounded() ? new byte[] {EXPIRY + 1} : expiry(range.end());
   }
 
-  /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
+  /**
+   * Returns the first keys of the range that have a time to live, until they have about this many
+   * bytes.
+   */
   public static List<KeyExpiry> expiries(StoreDatabase database, KeyRange range, int maxBytes) {
     List<KeyExpiry> found = new ArrayList<>();
     try (Slice end = new Slice(expiryEnd(range));
@@ -107,7 +112,10 @@ public final class LeaseColumnFamily {
     return range.isUnbounded() ? new byte[] {OWNED + 1} : ownedBound(range.end());
   }
 
-  /** Returns the leases that the range owns, ordered by id as unsigned number, at most {@code limit}. */
+  /**
+   * Returns the leases that the range owns, ordered by id as unsigned number, at most
+   * {@code limit}.
+   */
   public static List<LeaseRecord> ownedLeases(StoreDatabase database, KeyRange range, int limit) {
     List<LeaseRecord> found = new ArrayList<>();
     try (ReadOptions options = new ReadOptions()) {
@@ -137,7 +145,10 @@ public final class LeaseColumnFamily {
     }
   }
 
-  /** Returns the keys of the range that are indexed under the lease, in order, at most {@code limit}. */
+  /**
+   * Returns the keys of the range that are indexed under the lease, in order, at most
+   * {@code limit}.
+   */
   static List<Bytes> keys(StoreDatabase database, long lease, KeyRange range, int limit) {
     List<Bytes> found = new ArrayList<>();
     if (limit > 0) {
@@ -178,7 +189,10 @@ public final class LeaseColumnFamily {
     boolean visit(RocksIterator entry) throws RocksDBException;
   }
 
-  /** RocksDB must know the end. Otherwise it passes all deleted records after it, such as the keys of other leases that have ended. */
+  /**
+   * RocksDB must know the end. Otherwise it passes all deleted records after it, such as the keys
+   * of other leases that have ended.
+   */
   private static void scan(
       StoreDatabase database, ReadOptions asOf, byte[] start, byte[] end, RecordVisitor visitor)
       throws RocksDBException {
@@ -202,7 +216,10 @@ public final class LeaseColumnFamily {
     void visit(Registration registration) throws RocksDBException;
   }
 
-  /** Visits the registrations of a region in order. With the records of ended leases, they may be too many for a list. */
+  /**
+   * Visits the registrations of a region in order. With the records of ended leases, they may be
+   * too many for a list.
+   */
   static void visitRegistrations(
       StoreDatabase database, RegionId region, ReadOptions options, RegistrationVisitor visitor)
       throws RocksDBException {
@@ -299,7 +316,10 @@ public final class LeaseColumnFamily {
         registrations(region.value() + 1));
   }
 
-  /** Deletes the records in a part of the region's range. Keeps the registrations, which concern the whole region. */
+  /**
+   * Deletes the records in a part of the region's range. Keeps the registrations, which concern the
+   * whole region.
+   */
   public static void deletePart(
       StoreDatabase database, WriteBatch batch, RegionId region, KeyRange part)
       throws RocksDBException {
@@ -316,7 +336,10 @@ public final class LeaseColumnFamily {
     }
   }
 
-  /** Merges the registrations of another region into this region, and deletes those of the other one. */
+  /**
+   * Merges the registrations of another region into this region, and deletes those of the other
+   * one.
+   */
   public static void unite(StoreDatabase database, WriteBatch batch, RegionId into, RegionId from)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
@@ -335,8 +358,8 @@ public final class LeaseColumnFamily {
   }
 
   /**
-   * Deletes the end records that the GC safe point has passed, since they need not refuse registrations any more.
-   * Called on the region's apply thread.
+   * Deletes the end records that the GC safe point has passed, since they need not refuse
+   * registrations any more. Called on the region's apply thread.
    */
   public static void sweep(
       StoreDatabase database, WriteBatch batch, RegionId region, long gcSafePoint)

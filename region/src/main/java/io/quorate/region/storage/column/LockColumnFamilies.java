@@ -27,11 +27,13 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * Reads, writes and splits a region's transaction state in the column families {@code lock} and {@code txn}. Stateless.
+ * Reads, writes and splits a region's transaction state in the column families {@code lock} and
+ * {@code txn}. Stateless.
  *
- * <p>The storage key of a write lock is {@code key ‖ w}, that of a read lock {@code start ‖ r ‖ transaction ‖ end}, and
- * that of a transaction record {@code key ‖ transaction}. The first part is encoded as in {@code data}. So both column
- * families are split and copied by key. Only a read lock may span the key at which a region is split.
+ * <p>The storage key of a write lock is {@code key ‖ w}, that of a read lock {@code start ‖ r ‖
+ * transaction ‖ end}, and that of a transaction record {@code key ‖ transaction}. The first part is
+ * encoded as in {@code data}. So both column families are split and copied by key. Only a read lock
+ * may span the key at which a region is split.
  */
 public final class LockColumnFamilies {
   private static final byte READ = 'r';

@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the newest versions of keys from disk, many at a time. Uses the {@link HeadIndex}, and searches {@code data} for keys
- * that it does not cover yet. Thread-safe. Blocks on disk I/O.
+ * Reads the newest versions of keys from disk, many at a time. Uses the {@link HeadIndex}, and
+ * searches {@code data} for keys that it does not cover yet. Thread-safe. Blocks on disk I/O.
  */
 public final class NewestReader {
   /** Size of the values after which a batch ends. */
@@ -51,7 +51,10 @@ public final class NewestReader {
     return heads;
   }
 
-  /** Returns the newest versions of the first keys with their values: of at least one, and of all unless the values are large. */
+  /**
+   * Returns the newest versions of the first keys with their values: of at least one, and of all
+   * unless the values are large.
+   */
   public List<Head> versions(List<Bytes> keys) {
     List<Head> heads = heads(keys);
     List<byte[]> wanted = new ArrayList<>(keys.size());

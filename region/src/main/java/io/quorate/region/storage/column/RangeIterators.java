@@ -13,8 +13,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Iterators over a key range in {@code data} and {@code heads}. Both show the same moment, since versions move between the two.
- * Not thread-safe. Must be closed.
+ * Iterators over a key range in {@code data} and {@code heads}. Both show the same moment, since
+ * versions move between the two. Not thread-safe. Must be closed.
  */
 final class RangeIterators implements AutoCloseable {
   private final Slice upper;

@@ -5,12 +5,18 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Moves forward over the records of one family, up to a bound. A failed read throws. Not thread-safe. */
+/**
+ * Moves forward over the records of one family, up to a bound. A failed read throws. Not
+ * thread-safe.
+ */
 final class RecordIterator {
   /** Number of records to step over before a seek. A seek costs about as much as these steps. */
   private static final int STEPS_BEFORE_SEEK = 6;
 
-  /** Length from which a value costs more than a seek. RocksDB reads the blob of every record that an iterator passes. */
+  /**
+   * Length from which a value costs more than a seek. RocksDB reads the blob of every record that
+   * an iterator passes.
+   */
   private static final int LONG_VALUE_BYTES = 8 << 10;
 
   private static final byte[] NOTHING = new byte[0];
@@ -52,7 +58,10 @@ final class RecordIterator {
     fetch();
   }
 
-  /** Moves to the first record at or after the target. Never moves back, so it passes a run of deleted records only once. */
+  /**
+   * Moves to the first record at or after the target. Never moves back, so it passes a run of
+   * deleted records only once.
+   */
   void advanceTo(byte[] target) {
     // The records after a long value are likely to be its older versions.
     for (int i = 0;

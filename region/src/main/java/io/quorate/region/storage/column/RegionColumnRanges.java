@@ -10,8 +10,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Lists the ranges of a region's data in the column families that all regions of a store share. Snapshots, snapshot
- * installs and deletions use this list. Stateless.
+ * Lists the ranges of a region's data in the column families that all regions of a store share.
+ * Snapshots, snapshot installs and deletions use this list. Stateless.
  */
 public final class RegionColumnRanges {
   private RegionColumnRanges() {}
@@ -29,14 +29,20 @@ public final class RegionColumnRanges {
     }
   }
 
-  /** Returns all ranges of a region, except its meta records and its leases (see {@link LeaseColumnFamily}). */
+  /**
+   * Returns all ranges of a region, except its meta records and its leases (see
+   * {@link LeaseColumnFamily}).
+   */
   public static List<FamilySlice> of(RegionId region, KeyRange range) {
     List<FamilySlice> all = new ArrayList<>(byKey(range));
     all.add(changes(region.value(), region.value() + 1));
     return all;
   }
 
-  /** Returns the ranges of records stored by user key. The column family of the versions comes first. */
+  /**
+   * Returns the ranges of records stored by user key. The column family of the versions comes
+   * first.
+   */
   public static List<FamilySlice> byKey(KeyRange range) {
     Bytes lower = Bytes.wrap(DataRange.lower(range));
     Bytes upper = Bytes.wrap(DataRange.upper(range.end()));
@@ -47,7 +53,10 @@ public final class RegionColumnRanges {
         new FamilySlice(StoreDatabase.DEDUPE, lower, upper));
   }
 
-  /** Returns the ranges of records stored by user key in those families that feature levels have added to this store. */
+  /**
+   * Returns the ranges of records stored by user key in those families that feature levels have
+   * added to this store.
+   */
   public static List<FamilySlice> optional(StoreDatabase database, KeyRange range) {
     if (database.hasVersionsInPlace()) {
       return List.of(HeadIndex.slice(range), byKey(range).get(0).in(StoreDatabase.SIZES));
@@ -62,7 +71,10 @@ public final class RegionColumnRanges {
     delete(database, batch, optional(database, range));
   }
 
-  /** Returns the range of the change index that belongs to the region ids from {@code first} up to {@code end}, exclusive. */
+  /**
+   * Returns the range of the change index that belongs to the region ids from {@code first} up to
+   * {@code end}, exclusive.
+   */
   public static FamilySlice changes(long first, long end) {
     return new FamilySlice(StoreDatabase.CHANGES, number(first), number(end));
   }

@@ -21,8 +21,9 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * Copies to the new regions of a split the end records of leases, and the registrations under which they have keys. For other leases a new
- * region registers itself when it needs them. The region waits meanwhile, so one pass over the registrations and the index of keys serves all parts.
+ * Copies to the new regions of a split the end records of leases, and the registrations under which
+ * they have keys. For other leases a new region registers itself when it needs them. The region
+ * waits meanwhile, so one pass over the registrations and the index of keys serves all parts.
  * Blocks on disk I/O.
  */
 public final class RegistrationSplit {
@@ -38,7 +39,10 @@ public final class RegistrationSplit {
   private final NavigableMap<Bytes, Part> byStart = new TreeMap<>();
   private final RocksIterator index;
 
-  /** The entry at which the index stands: empty before the first seek, and null after the last entry. */
+  /**
+   * The entry at which the index stands: empty before the first seek, and null after the last
+   * entry.
+   */
   private byte @Nullable [] entry = new byte[0];
 
   private RegistrationSplit(
@@ -91,7 +95,10 @@ public final class RegistrationSplit {
     }
   }
 
-  /** Returns the first key of the lease from this one on. The calls ascend, so the index passes each deleted entry at most once. */
+  /**
+   * Returns the first key of the lease from this one on. The calls ascend, so the index passes each
+   * deleted entry at most once.
+   */
   private @Nullable Bytes firstKey(long lease, Bytes from) throws RocksDBException {
     byte[] wanted = LeaseColumnFamily.key(lease, from);
     if (entry != null && Arrays.compareUnsigned(entry, wanted) < 0) {

@@ -5,7 +5,9 @@ import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 
-/** Iterates over the keys of a range by passing all their versions. Not thread-safe. Must be closed. */
+/**
+ * Iterates over the keys of a range by passing all their versions. Not thread-safe. Must be closed.
+ */
 public final class RocksWalk implements KeyWalk {
   private final VersionCursor versions;
   private final long revision;
@@ -19,7 +21,10 @@ public final class RocksWalk implements KeyWalk {
     this.values = values;
   }
 
-  /** Returns the version of the first key at the revision, or {@link Version#NONE}. Closes the cursor. */
+  /**
+   * Returns the version of the first key at the revision, or {@link Version#NONE}. Closes the
+   * cursor.
+   */
   public static Version first(VersionCursor versions, long revision) {
     try (KeyWalk walk = new RocksWalk(versions, revision, /* values= */ true)) {
       return walk.next() ? walk.version() : Version.NONE;

@@ -20,7 +20,10 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
-/** Reads and writes the column families that the regions of a store share. Thread-safe. Blocks on disk I/O. */
+/**
+ * Reads and writes the column families that the regions of a store share. Thread-safe. Blocks on
+ * disk I/O.
+ */
 public final class StoreDatabase {
   public static final String DATA = "data";
   public static final String LOCK = "lock";
@@ -31,7 +34,10 @@ public final class StoreDatabase {
   public static final String META = "meta";
   public static final String HEADS = "heads";
 
-  /** See {@link BlobFiles}. This family also keeps builds that know no versions in place from opening the database. */
+  /**
+   * See {@link BlobFiles}. This family also keeps builds that know no versions in place from
+   * opening the database.
+   */
   public static final String SIZES = "sizes";
 
   private final RocksDB db;
@@ -89,7 +95,10 @@ public final class StoreDatabase {
         : heads != null ? StorageLayout.INDEXED : StorageLayout.VERSIONS;
   }
 
-  /** Returns whether {@code data} may lack newest versions. Becomes true before the first one is missing, and stays so. */
+  /**
+   * Returns whether {@code data} may lack newest versions. Becomes true before the first one is
+   * missing, and stays so.
+   */
   public boolean hasVersionsInPlace() {
     return layout() == StorageLayout.IN_PLACE;
   }
@@ -188,7 +197,9 @@ public final class StoreDatabase {
     }
   }
 
-  /** RocksDB returns null for a failed read as for a missing key. A single read tells them apart. */
+  /**
+   * RocksDB returns null for a failed read as for a missing key. A single read tells them apart.
+   */
   private List<byte @Nullable []> multiGet(ColumnFamilyHandle family, List<byte[]> keys)
       throws RocksDBException {
     List<byte @Nullable []> values =
@@ -202,8 +213,8 @@ public final class StoreDatabase {
   }
 
   /**
-   * Returns whether the iterator is on a record, and throws if it has stopped because of a failed read. The next seek would
-   * clear that failure.
+   * Returns whether the iterator is on a record, and throws if it has stopped because of a failed
+   * read. The next seek would clear that failure.
    */
   public static boolean isValid(RocksIterator records) throws RocksDBException {
     if (records.isValid()) {
@@ -222,8 +233,8 @@ public final class StoreDatabase {
   }
 
   /**
-   * Returns the id of the column family, as used by {@link io.quorate.raft.storage.WriteBatchEncoder}. The same holds
-   * for the next three methods.
+   * Returns the id of the column family, as used by
+   * {@link io.quorate.raft.storage.WriteBatchEncoder}. The same holds for the next three methods.
    */
   public int dataId() {
     return dataId;
@@ -278,7 +289,10 @@ public final class StoreDatabase {
     return failed(doing, cause);
   }
 
-  /** Creates the exception for a failure of the disk or the database. No region can continue after it. */
+  /**
+   * Creates the exception for a failure of the disk or the database. No region can continue after
+   * it.
+   */
   public static DiskFailedException failed(String doing, RocksDBException cause) {
     return new DiskFailedException(doing + " failed: " + cause.getMessage(), cause);
   }

@@ -3,7 +3,9 @@ package io.quorate.region.storage.column;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Retries a call that RocksDB has refused without effect because a memtable has changed meanwhile. */
+/**
+ * Retries a call that RocksDB has refused without effect because a memtable has changed meanwhile.
+ */
 final class TryAgain {
   static final int MAX_ATTEMPTS = 100;
 

@@ -14,8 +14,9 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
 /**
- * Moves forward over the versions of a range in the order of their {@link VersionKey}s. Shows each once, whether it is in {@code
- * data}, in place in its head, or in both. Shows the state at its creation. Not thread-safe. Must be closed.
+ * Moves forward over the versions of a range in the order of their {@link VersionKey}s. Shows each
+ * once, whether it is in {@code data}, in place in its head, or in both. Shows the state at its
+ * creation. Not thread-safe. Must be closed.
  */
 public final class VersionCursor implements AutoCloseable {
   private final RangeIterators iterators;
@@ -23,7 +24,10 @@ public final class VersionCursor implements AutoCloseable {
   private final KeyRange range;
   private Head head = Head.NONE;
 
-  /** Storage key that the version of {@link #head} has or would have in {@code data}; null after the last head. */
+  /**
+   * Storage key that the version of {@link #head} has or would have in {@code data}; null after the
+   * last head.
+   */
   private byte @Nullable [] headPlace;
 
   private boolean onHead;
@@ -55,7 +59,10 @@ public final class VersionCursor implements AutoCloseable {
         /* withHeads= */ true);
   }
 
-  /** Opens a cursor without the versions in place. It shows all tombstones and all replaced versions. */
+  /**
+   * Opens a cursor without the versions in place. It shows all tombstones and all replaced
+   * versions.
+   */
   public static VersionCursor ofData(StoreDatabase database, KeyRange range) {
     return new VersionCursor(
         database, range, new ReadOptions().setFillCache(range.isSingle()), /* withHeads= */ false);
@@ -66,7 +73,10 @@ public final class VersionCursor implements AutoCloseable {
     startAt(VersionSource.NEWEST);
   }
 
-  /** Like {@link #start}, but skips the versions of the range's start key that are above the revision. */
+  /**
+   * Like {@link #start}, but skips the versions of the range's start key that are above the
+   * revision.
+   */
   void startAt(long revision) {
     advanceTo(VersionKey.seek(Keyspace.USER, range.start(), revision));
   }

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Maps the hashes of idempotency keys to revisions, for one block of a history. With it a retry reads one version instead of the block:
- * retries come when a store is overloaded, and must not cost much more than first attempts. Immutable.
+ * Maps the hashes of idempotency keys to revisions, for one block of a history. With it a retry
+ * reads one version instead of the block: retries come when a store is overloaded, and must not
+ * cost much more than first attempts. Immutable.
  */
 final class BlockIndex {
   private static final int OFFSET_BITS = 10;
@@ -26,7 +27,10 @@ final class BlockIndex {
     this.entries = entries;
   }
 
-  /** Returns a span with all versions of the block that have the hash; empty if none has it. It may contain others. */
+  /**
+   * Returns a span with all versions of the block that have the hash; empty if none has it. It may
+   * contain others.
+   */
   Optional<Span> find(int hash) {
     int lowest = hash << OFFSET_BITS;
     int at = Arrays.binarySearch(entries, lowest);

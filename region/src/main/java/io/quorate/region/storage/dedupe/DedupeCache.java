@@ -10,11 +10,13 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
 /**
- * Knows which idempotency keys the newest writes of a region did not have, so that most writes need no search on disk. Owned
- * by the region's state, and used on its apply thread only.
+ * Knows which idempotency keys the newest writes of a region did not have, so that most writes need
+ * no search on disk. Owned by the region's state, and used on its apply thread only.
  */
 public final class DedupeCache {
-  /** Number of keys in a full filter. More writes than this are rarely in progress in one region. */
+  /**
+   * Number of keys in a full filter. More writes than this are rarely in progress in one region.
+   */
   private static final int MAX_KEYS = 4_096;
 
   /** Most regions are seldom written, so their filters start small. */
@@ -30,7 +32,10 @@ public final class DedupeCache {
 
   private long since;
 
-  /** No dedupe record has a greater revision. It may exceed the region's last one, which a refused write does not raise. */
+  /**
+   * No dedupe record has a greater revision. It may exceed the region's last one, which a refused
+   * write does not raise.
+   */
   private long newestRecord;
 
   private long storedRevision = -1;
@@ -81,8 +86,9 @@ public final class DedupeCache {
   }
 
   /**
-   * Called before commands are applied. Drops the keys of a session that was not written. If the region has changed since
-   * the last write, as through a merge, the cache may be incomplete and is cleared.
+   * Called before commands are applied. Drops the keys of a session that was not written. If the
+   * region has changed since the last write, as through a merge, the cache may be incomplete and is
+   * cleared.
    *
    * @param lastAppliedRevision last revision of the region
    * @param epochVersion epoch version of the region

@@ -21,9 +21,10 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * Idempotency keys on disk. The versions that a write created carry its key. Dedupe records of other writes are in the
- * column family {@code dedupe}: {@code key as in data ‖ client ‖ sequence → format ‖ revision ‖ refusal ‖ checksum}.
- * Both are stored by user key, so they are split, merged, copied and deleted with the data. Stateless.
+ * Idempotency keys on disk. The versions that a write created carry its key. Dedupe records of
+ * other writes are in the column family {@code dedupe}: {@code key as in data ‖ client ‖ sequence →
+ * format ‖ revision ‖ refusal ‖ checksum}. Both are stored by user key, so they are split, merged,
+ * copied and deleted with the data. Stateless.
  */
 public final class DedupeStore {
   private static final int FORMAT = 1;
@@ -82,7 +83,10 @@ public final class DedupeStore {
         .map(DedupeStore::read);
   }
 
-  /** Deletes the dedupe records whose idempotency keys have expired. Called on the region's apply thread. */
+  /**
+   * Deletes the dedupe records whose idempotency keys have expired. Called on the region's apply
+   * thread.
+   */
   public static void deleteExpired(
       StoreDatabase database, WriteBatch batch, KeyRange range, long horizon)
       throws RocksDBException {

@@ -18,11 +18,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the stored version that carries an idempotency key. One for each store. Thread-safe. Blocks on disk I/O.
+ * Finds the stored version that carries an idempotency key. One for each store. Thread-safe. Blocks
+ * on disk I/O.
  *
- * <p>Each write of a client that was idle must be compared with all later writes of its key, and a counter can have a million. So
- * long histories are read once, in blocks of revisions, and a {@link BlockIndex} of each is cached. A block at or below the
- * region's last revision only loses versions.
+ * <p>Each write of a client that was idle must be compared with all later writes of its key, and a
+ * counter can have a million. So long histories are read once, in blocks of revisions, and a
+ * {@link BlockIndex} of each is cached. A block at or below the region's last revision only loses
+ * versions.
  */
 public final class IdempotencyKeySearch {
   public static final int BLOCK_REVISIONS = BlockIndex.REVISIONS;
@@ -95,7 +97,10 @@ public final class IdempotencyKeySearch {
     }
   }
 
-  /** Like {@link #find(KeyRange, IdempotencyKey, long)}, for the keys that an append may have created in a region. */
+  /**
+   * Like {@link #find(KeyRange, IdempotencyKey, long)}, for the keys that an append may have
+   * created in a region.
+   */
   public OptionalLong find(Append append, KeyRange region, IdempotencyKey wanted, long upTo) {
     KeyRange keys = SequentialKeys.after(append.prefix(), 0).intersect(region);
     return find(new History(keys, append.prefix()), wanted, upTo);
@@ -117,7 +122,10 @@ public final class IdempotencyKeySearch {
     return indexes.getIfPresent(new Block(history, after)) != null;
   }
 
-  /** Returns the last revision of a revision's block. A search up to it is cheaper, since only whole blocks are cached. */
+  /**
+   * Returns the last revision of a revision's block. A search up to it is cheaper, since only whole
+   * blocks are cached.
+   */
   static long blockEnd(long revision) {
     return blockStart(revision + BLOCK_REVISIONS - 1);
   }
@@ -202,7 +210,8 @@ public final class IdempotencyKeySearch {
   }
 
   /**
-   * Returns the storage key of the first version between the revisions that matches; null if there is none.
+   * Returns the storage key of the first version between the revisions that matches; null if there
+   * is none.
    *
    * @param matches receives the storage key and the head of the record
    */

@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds idempotency keys while a batch of entries is applied, including keys of the same batch. Owned by its session.
+ * Finds idempotency keys while a batch of entries is applied, including keys of the same batch.
+ * Owned by its session.
  */
 public final class PendingDedupeEntries implements DedupeView {
   private record DedupeRecord(Bytes place, Bytes record) {}
@@ -132,7 +133,10 @@ public final class PendingDedupeEntries implements DedupeView {
     }
   }
 
-  /** The SDK starts a transaction id with its client id. The inversion separates these keys from those of its puts. */
+  /**
+   * The SDK starts a transaction id with its client id. The inversion separates these keys from
+   * those of its puts.
+   */
   private static IdempotencyKey commitKey(TxnId txn) {
     ByteBuffer id = txn.toBytes().asReadOnlyBuffer();
     return new IdempotencyKey(~id.getLong(), id.getLong(), 0, false);

@@ -7,13 +7,15 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionRecord;
 
 /**
- * The newest version of a key, as the family {@code heads} stores it: {@code format ‖ revision ‖ sub ‖ version}, for a live
- * key also {@code age ‖ lease ‖ time to live ‖ length of the value} and a short value, then a checksum. Format 2 is a version in
- * place. It has the idempotency key before the value.
+ * The newest version of a key, as the family {@code heads} stores it: {@code format ‖ revision ‖
+ * sub ‖ version}, for a live key also {@code age ‖ lease ‖ time to live ‖ length of the value} and
+ * a short value, then a checksum. Format 2 is a version in place. It has the idempotency key before
+ * the value.
  *
  * @param version its value may be empty if it is in {@code data}
  * @param valueBytes length of the value
- * @param inPlace whether {@code data} may lack the version, so that it must be copied there before the head is replaced
+ * @param inPlace whether {@code data} may lack the version, so that it must be copied there before
+ *     the head is replaced
  * @param client client id of the idempotency key of a version in place
  * @param sequence its sequence number; 0 if there is none
  */
@@ -21,10 +23,16 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
   /** A key without versions. */
   public static final Head NONE = new Head(Version.NONE, 0);
 
-  /** Older builds stored this for a key that was written very often. Its newest version must be searched in {@code data}. */
+  /**
+   * Older builds stored this for a key that was written very often. Its newest version must be
+   * searched in {@code data}.
+   */
   public static final Head SEARCH = new Head(Version.tombstone(0, 1), 0);
 
-  /** No replica has a longer value in place. Replicas rely on this for each other, so a greater limit needs a feature level. */
+  /**
+   * No replica has a longer value in place. Replicas rely on this for each other, so a greater
+   * limit needs a feature level.
+   */
   public static final int MAX_IN_PLACE_BYTES = 2 << 10;
 
   /** Maximum length of a value in {@code data} that its head repeats. */
@@ -38,7 +46,9 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
     this(version, valueBytes, false, 0, 0);
   }
 
-  /** Returns the stored head of a version that is in {@code data}. The version must have its value. */
+  /**
+   * Returns the stored head of a version that is in {@code data}. The version must have its value.
+   */
   public static Head of(Version version) {
     int length = version.value().length();
     return new Head(length <= REPEATED_BYTES ? version : version.withoutValue(), length);
@@ -64,8 +74,8 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
   }
 
   /**
-   * Returns whether this is all that a write needs to replace the version, on any replica and at any time. A short value in
-   * {@code data} is not: the conversion may move it into its head.
+   * Returns whether this is all that a write needs to replace the version, on any replica and at
+   * any time. A short value in {@code data} is not: the conversion may move it into its head.
    */
   public boolean isSufficient() {
     return inPlace || !version.isLive() || valueBytes > MAX_IN_PLACE_BYTES;

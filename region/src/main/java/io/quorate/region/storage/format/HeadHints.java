@@ -17,18 +17,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heads that a leader has found for the writes of a log entry, so that no replica needs to read them: {@code index}, then for
- * each put {@code 0} or {@code 1 ‖ head}, then the same for each transaction with a {@linkplain #key hinted key}. Builds that have
- * hints only for puts neither write nor read that last part.
+ * The heads that a leader has found for the writes of a log entry, so that no replica needs to read
+ * them: {@code index}, then for each put {@code 0} or {@code 1 ‖ head}, then the same for each
+ * transaction with a {@linkplain #key hinted key}. Builds that have hints only for puts neither
+ * write nor read that last part.
  *
- * @param index applied index of the leader before it read them. A head is right unless a later entry has written its key
+ * @param index applied index of the leader before it read them. A head is right unless a later
+ *     entry has written its key
  */
 public record HeadHints(long index, Map<Bytes, Head> heads) {
   public static final HeadHints NONE = new HeadHints(0, Map.of());
 
   /**
-   * Returns the key whose head may be sent for a command; null if there is none. A transaction has at most one, that of its
-   * first compare, so that a short command cannot make a long entry.
+   * Returns the key whose head may be sent for a command; null if there is none. A transaction has
+   * at most one, that of its first compare, so that a short command cannot make a long entry.
    */
   public static @Nullable Bytes key(Command command) {
     if (command instanceof Txn txn && !txn.compares().isEmpty()) {

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Lists the ids of former regions under which older changes of a region's range are indexed. Stored with the
- * descriptor. Pure.
+ * Lists the ids of former regions under which older changes of a region's range are indexed. Stored
+ * with the descriptor. Pure.
  *
- * @param completeFrom changes below this revision may be indexed under ids that are not listed; the versions must be
- *     scanned instead
- * @param ancestors former regions, oldest first; changes up to the revision of each may be indexed under its id
+ * @param completeFrom changes below this revision may be indexed under ids that are not listed; the
+ *     versions must be scanned instead
+ * @param ancestors former regions, oldest first; changes up to the revision of each may be indexed
+ *     under its id
  */
 public record Lineage(long completeFrom, List<Ancestor> ancestors) {
   public static final Lineage NONE = new Lineage(0, List.of());
@@ -37,8 +38,8 @@ public record Lineage(long completeFrom, List<Ancestor> ancestors) {
   }
 
   /**
-   * Returns the lineage of a region that a split creates from this one. Omits former regions whose changes the GC safe
-   * point has passed.
+   * Returns the lineage of a region that a split creates from this one. Omits former regions whose
+   * changes the GC safe point has passed.
    */
   public Lineage ofChild(RegionId parent, long lastRevision, long gcSafePoint) {
     List<Ancestor> kept = new ArrayList<>();
@@ -56,8 +57,8 @@ public record Lineage(long completeFrom, List<Ancestor> ancestors) {
   }
 
   /**
-   * Returns the lineage after a merge with the right neighbour. The left region's own id is never listed, even if it
-   * was a former region of the right one: its own changes are always read.
+   * Returns the lineage after a merge with the right neighbour. The left region's own id is never
+   * listed, even if it was a former region of the right one: its own changes are always read.
    *
    * @param lastRevision last revision of the right region
    */

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the merge state of a region. A region without the record has an empty state. Stateless. */
+/**
+ * Encodes the merge state of a region. A region without the record has an empty state. Stateless.
+ */
 public final class MergeRecord {
   private MergeRecord() {}
 

@@ -10,13 +10,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Updates a descriptor's peers to the membership of the Raft log. Deterministic, so all replicas get the same list.
- * Stateless.
+ * Updates a descriptor's peers to the membership of the Raft log. Deterministic, so all replicas
+ * get the same list. Stateless.
  */
 public final class PeerList {
   private PeerList() {}
 
-  /** Returns the remaining peers in their previous order, followed by new ones ordered by replica id. */
+  /**
+   * Returns the remaining peers in their previous order, followed by new ones ordered by replica
+   * id.
+   */
   public static List<Peer> follow(List<Peer> before, Membership now) {
     List<Peer> members = new ArrayList<>();
     now.voters().forEach(replica -> members.add(peer(replica, PeerRole.VOTER)));

@@ -10,7 +10,10 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import java.util.List;
 
-/** Encodes the column family {@code meta}: {@code kind ‖ region id → format ‖ fields ‖ checksum}. Stateless. */
+/**
+ * Encodes the column family {@code meta}: {@code kind ‖ region id → format ‖ fields ‖ checksum}.
+ * Stateless.
+ */
 public final class RegionMeta {
   public static final byte DESCRIPTOR = 'd';
   public static final byte APPLIED = 'a';
@@ -22,16 +25,25 @@ public final class RegionMeta {
   public static final byte MERGE = 'm';
   public static final byte MIN_START = 's';
 
-  /** Exists while the data may contain a file of entries that are not applied, see {@code Ingestion}. */
+  /**
+   * Exists while the data may contain a file of entries that are not applied, see
+   * {@code Ingestion}.
+   */
   public static final byte INGESTING = 'g';
 
-  /** Exists if every key of the replica is in the {@code HeadIndex}. Contains its {@code ReplicaIndex.Stage}. */
+  /**
+   * Exists if every key of the replica is in the {@code HeadIndex}. Contains its
+   * {@code ReplicaIndex.Stage}.
+   */
   public static final byte INDEXED = 'i';
 
   /** The log entry of which only the first commands are applied, see {@link Position#commands}. */
   public static final byte PARTIAL_ENTRY = 'e';
 
-  /** The parts of a write that is too large for one batch, see {@code StagedWrite}. Their numbers follow the region id. */
+  /**
+   * The parts of a write that is too large for one batch, see {@code StagedWrite}. Their numbers
+   * follow the region id.
+   */
   private static final byte STAGED = 'w';
 
   /** Kinds that are part of the region's replicated state and included in its snapshots. */
@@ -55,7 +67,8 @@ public final class RegionMeta {
    * @param index index of the last applied entry
    * @param term term of this entry
    * @param lastRevision greatest revision applied so far
-   * @param commands number of applied commands of the next entry. Unless it is 0, {@code term} may be that of an earlier entry
+   * @param commands number of applied commands of the next entry. Unless it is 0, {@code term} may
+   *     be that of an earlier entry
    */
   public record Position(long index, long term, long lastRevision, int commands) {
     /** Creates the position after an entry. */

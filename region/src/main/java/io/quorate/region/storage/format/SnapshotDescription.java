@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Header of a range snapshot: the region's records in the column family {@code meta}, by kind. The receiver reads it
- * before it fetches the files.
+ * Header of a range snapshot: the region's records in the column family {@code meta}, by kind. The
+ * receiver reads it before it fetches the files.
  *
  * @param records records as stored
- * @param withHeads whether the files contain heads, with versions in place. Older builds refuse such a header
+ * @param withHeads whether the files contain heads, with versions in place. Older builds refuse
+ *     such a header
  */
 public record SnapshotDescription(Map<Byte, Bytes> records, boolean withHeads) {
   private static final int FORMAT = 1;

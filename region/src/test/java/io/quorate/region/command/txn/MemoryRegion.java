@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A simple replica of a region in memory. Applies commands by their own rules, and can remove old versions below its GC
- * safe point.
+ * A simple replica of a region in memory. Applies commands by their own rules, and can remove old
+ * versions below its GC safe point.
  */
 final class MemoryRegion implements RegionView {
   private final RegionDescriptor descriptor;
@@ -59,7 +59,10 @@ final class MemoryRegion implements RegionView {
     gcSafePoint = to;
   }
 
-  /** Removes the versions that newer ones have replaced at or below the GC safe point, and the tombstones there. */
+  /**
+   * Removes the versions that newer ones have replaced at or below the GC safe point, and the
+   * tombstones there.
+   */
   void clean() {
     for (TreeMap<Long, Version> versions : data.values()) {
       Map.Entry<Long, Version> kept = versions.floorEntry(gcSafePoint);

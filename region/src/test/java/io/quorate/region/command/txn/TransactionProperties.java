@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that a transaction over several regions is visible completely or not at all, for every reader at every
- * revision. Messages are duplicated, late, lost or reordered, and regions are split and merged meanwhile. Runs many
- * small simulations, each from its own seed. Run a single one with {@code -Dseed=N}, or more of them with {@code
- * -Dseeds=N}.
+ * Checks that a transaction over several regions is visible completely or not at all, for every
+ * reader at every revision. Messages are duplicated, late, lost or reordered, and regions are split
+ * and merged meanwhile. Runs many small simulations, each from its own seed. Run a single one with
+ * {@code -Dseed=N}, or more of them with {@code -Dseeds=N}.
  */
 final class TransactionProperties {
   private static final int STEPS = 400;

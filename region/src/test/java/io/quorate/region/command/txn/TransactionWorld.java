@@ -36,9 +36,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Regions, coordinators, readers, and a network that delays, duplicates and reorders messages. Everything runs on one
- * thread and depends on one seed. Each region has two replicas, and only one of them removes old versions: their
- * outcomes must be equal. Comments at the checks say what is verified after each step and at the end.
+ * Regions, coordinators, readers, and a network that delays, duplicates and reorders messages.
+ * Everything runs on one thread and depends on one seed. Each region has two replicas, and only one
+ * of them removes old versions: their outcomes must be equal. Comments at the checks say what is
+ * verified after each step and at the end.
  */
 final class TransactionWorld {
   private static final int KEYS = 12;
@@ -369,8 +370,8 @@ final class TransactionWorld {
   }
 
   /**
-   * Reads like a leader: no command in flight may get a revision up to that of the read, and no lock may commit up to
-   * it.
+   * Reads like a leader: no command in flight may get a revision up to that of the read, and no
+   * lock may commit up to it.
    */
   private void read() {
     Place place = anyPlace();
@@ -564,7 +565,10 @@ final class TransactionWorld {
 
   // ------------------------------------------------------------------ the end
 
-  /** Stops the coordinators, delivers all messages, however late, and lets other clients resolve the locks. */
+  /**
+   * Stops the coordinators, delivers all messages, however late, and lets other clients resolve the
+   * locks.
+   */
   void settle() {
     coordinators.forEach(one -> one.dead = true);
     for (int round = 0; round < 3; round++) {
@@ -610,8 +614,8 @@ final class TransactionWorld {
   }
 
   /**
-   * Checks that all or none of the transaction's writes are visible, and that nothing it read or wrote changed between
-   * its start and its commit.
+   * Checks that all or none of the transaction's writes are visible, and that nothing it read or
+   * wrote changed between its start and its commit.
    */
   private void checkWhole(Coordinator one, long committed) {
     for (ReadWriteSet.Write write : one.writes) {

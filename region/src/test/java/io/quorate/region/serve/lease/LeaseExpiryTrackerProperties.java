@@ -17,9 +17,10 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Leaders change. Proposals are applied, refused, lost, or have an unknown outcome, always in order. Clients measure
- * from when they have sent a request. Checks that no lease expires before the time until which its client may rely on
- * it, and that every lease expires soon after its last leader's deadline.
+ * Leaders change. Proposals are applied, refused, lost, or have an unknown outcome, always in
+ * order. Clients measure from when they have sent a request. Checks that no lease expires before
+ * the time until which its client may rely on it, and that every lease expires soon after its last
+ * leader's deadline.
  */
 class LeaseExpiryTrackerProperties {
   private static final long MILLI = 1_000_000;
@@ -237,7 +238,10 @@ class LeaseExpiryTrackerProperties {
       }
     }
 
-    /** Changes the leader. The new leader's log contains some of the pending proposals; the others are lost. */
+    /**
+     * Changes the leader. The new leader's log contains some of the pending proposals; the others
+     * are lost.
+     */
     void elect() {
       tracker = new LeaseExpiryTracker(CONFIG, now);
       for (int kept = random.nextInt(pending.size() + 1); kept > 0; kept--) {

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterAll;
 
 /**
- * Numbers of live keys against a walk of all versions, while writes and measurements interleave in random steps. A write is stored
- * first and noted later; a measurement sees what is stored when its walk begins.
+ * Numbers of live keys against a walk of all versions, while writes and measurements interleave in
+ * random steps. A write is stored first and noted later; a measurement sees what is stored when its
+ * walk begins.
  */
 final class KeyCountsProperties {
   private static final int KEYS = 12;
@@ -45,7 +46,10 @@ final class KeyCountsProperties {
     long late;
 
     int lateKey;
-    /** A transaction's revision whose write is stored and not noted: its lock still holds back reads. */
+    /**
+     * A transaction's revision whose write is stored and not noted: its lock still holds back
+     * reads.
+     */
     long releasing;
 
     World(long seed) {

@@ -83,7 +83,10 @@ final class RegistrationSplitTest {
     return found;
   }
 
-  /** The gaps between the parts are regions that this store does not get. Some leases have keys only in other regions. */
+  /**
+   * The gaps between the parts are regions that this store does not get. Some leases have keys only
+   * in other regions.
+   */
   @Seeds(200)
   void aPartReceivesEndRecordsAndTheLeasesOfItsKeysAndLocks(long seed) throws RocksDBException {
     Random random = new Random(seed);

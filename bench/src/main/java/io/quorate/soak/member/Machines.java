@@ -1,0 +1,32 @@
+package io.quorate.soak.member;
+
+/**
+ * Runs servers by their names. Calls for different servers are thread-safe, and block until the
+ * process has started or ended.
+ */
+public interface Machines {
+  /** Number of addresses. They are numbered from 1. */
+  int ADDRESSES = 5;
+
+  /**
+   * How a server is started.
+   *
+   * @param initialCluster as in etcd
+   * @param existing whether it joins a cluster
+   * @param old whether it runs the version from which the test upgrades
+   */
+  record Server(String name, int address, String initialCluster, boolean existing, boolean old) {}
+
+  /** Returns host:port. */
+  String clientAddress(int address);
+
+  String peerUrl(int address);
+
+  void start(Server server);
+
+  /** Ends the process by SIGKILL or by SIGTERM, unless it has ended by itself. */
+  void stop(Server server, boolean kill);
+
+  /** Deletes the data of a stopped server. */
+  void wipe(Server server);
+}

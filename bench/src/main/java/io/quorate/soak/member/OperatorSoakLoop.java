@@ -1,0 +1,152 @@
+package io.quorate.soak.member;
+
+import io.quorate.soak.load.LoadKeys;
+import io.quorate.soak.load.RepeatedSteps;
+import io.quorate.soak.member.MemberOperator.Step;
+import io.quorate.soak.round.Findings;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Runs rounds in which an operator restarts, replaces, moves, adds and removes servers in random
+ * order, while further servers are killed whenever their health allows it. Checks that no
+ * acknowledged put is lost and that no region pauses for long. Owned by one thread.
+ */
+public final class OperatorSoakLoop implements AutoCloseable {
+  private static final int CHECKED_ROUNDS = 5;
+  private static final Duration KILL_PAUSE_MAX = Duration.ofSeconds(8);
+
+  /**
+   * Times of the test.
+   *
+   * @param down how long a killed server stays down
+   * @param recovery limit of each step
+   * @param pauseMax limit of the time without an acknowledged put in a region
+   */
+  public record Limits(Duration down, Duration recovery, Duration pauseMax) {}
+
+  private final Machines machines;
+  private final LoadKeys keys;
+  private final Limits limits;
+  private final EtcdEndpoints endpoints;
+  private final MemberOperator operator;
+
+  /** Their keys are read again after each round, since a later step may lose them. */
+  private final Deque<MemberLoad> loads = new ArrayDeque<>();
+
+  public OperatorSoakLoop(Machines machines, LoadKeys keys, Limits limits) {
+    this.machines = machines;
+    this.keys = keys;
+    this.limits = limits;
+    this.endpoints = new EtcdEndpoints(machines);
+    this.operator = new MemberOperator(machines, endpoints, limits.recovery());
+  }
+
+  /**
+   * Creates the cluster.
+   *
+   * @param old whether it begins with an older version, which the first round upgrades
+   */
+  public void start(boolean old) {
+    operator.createCluster(old);
+  }
+
+  /** Stops the servers. */
+  public void stop() {
+    operator.servers().parallelStream().forEach(server -> machines.stop(server, /* kill= */ false));
+  }
+
+  /** Returns the client addresses of the members, separated by commas. */
+  public String addresses() {
+    return operator.addresses().stream()
+        .map(machines::clientAddress)
+        .collect(Collectors.joining(","));
+  }
+
+  public Findings round(long seed) {
+    Findings findings = new Findings();
+    List<String> prefixes = IntStream.range(0, keys.regions())
+        .mapToObj(region -> keys.bytes(keys.key(region, 0)).toUtf8() + "/" + seed + "/")
+        .toList();
+    MemberLoad load = new MemberLoad(endpoints, prefixes, operator::addresses);
+    loads.add(load);
+    if (loads.size() > CHECKED_ROUNDS) {
+      loads.remove();
+    }
+    takeSteps(new Random(seed), findings);
+    Duration pause = load.stop();
+    findings.counts().put("puts", load.acknowledged());
+    findings.counts().put("longest_pause_ms", pause.toMillis());
+    if (pause.compareTo(limits.pauseMax()) > 0) {
+      findings.violations().add("a region acknowledged no put for " + pause.toMillis() + " ms");
+    }
+    if (findings.violations().isEmpty()) {
+      loads.forEach(each -> findings.violations().addAll(each.violations(limits.recovery())));
+      List<String> names =
+          operator.servers().stream().map(Machines.Server::name).toList();
+      if (!operator.memberNames().equals(names)) {
+        findings.violations().add("the members are " + operator.memberNames() + ", not " + names);
+      }
+    }
+    return findings;
+  }
+
+  private void takeSteps(Random random, Findings findings) {
+    RepeatedSteps killer = new RepeatedSteps();
+    Random ofKiller = new Random(random.nextLong());
+    AtomicLong kills = new AtomicLong();
+    killer.start("soak-killer", Duration.ZERO, turn -> {
+      killer.park(Duration.ofMillis(ofKiller.nextLong(KILL_PAUSE_MAX.toMillis())));
+      if (!killer.isStopped() && operator.killOneMore(ofKiller, limits.down())) {
+        kills.incrementAndGet();
+      }
+    });
+    List<Step> taken = new ArrayList<>();
+    try {
+      for (Step step : steps(random)) {
+        taken.add(step);
+        operator.take(step, random);
+        findings.counts().merge(step.name().toLowerCase(Locale.ROOT), 1L, Long::sum);
+      }
+      killer.stop();
+      operator.awaitReady();
+    } catch (IllegalStateException | CompletionException e) {
+      killer.stop();
+      findings.violations().add("after the steps " + taken + ": " + e.getMessage());
+    }
+    findings.counts().put("kills", kills.get());
+    findings.violations().addAll(killer.failures());
+  }
+
+  /**
+   * Members can be changed only after an upgrade. A server is added before one is removed, so that
+   * three always remain.
+   */
+  private List<Step> steps(Random random) {
+    List<Step> steps =
+        new ArrayList<>(List.of(Step.RESTART, Step.REPLACE, Step.MOVE, Step.ADD, Step.REMOVE));
+    Collections.shuffle(steps, random);
+    if (steps.indexOf(Step.REMOVE) < steps.indexOf(Step.ADD)) {
+      Collections.swap(steps, steps.indexOf(Step.REMOVE), steps.indexOf(Step.ADD));
+    }
+    operator.servers().stream()
+        .filter(Machines.Server::old)
+        .forEach(server -> steps.add(0, Step.UPGRADE));
+    return steps;
+  }
+
+  @Override
+  public void close() {
+    endpoints.close();
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.exit.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Texts that are generated from the options. */
+class PackageFilesTest {
+  private static final Path PAGE = Path.of("..", "docs", "options.md");
+
+  /** Writes the page anew instead of comparing it. */
+  private static final String UPDATE = "quorate.update.docs";
+
+  private static final String UPDATE_COMMAND =
+      "mvn -pl cli -am test -Dtest=PackageFilesTest -Dsurefire.failIfNoSpecifiedTests=false -D"
+          + UPDATE + "=true";
+
+  @TempDir
+  private Path directory;
+
+  @Test
+  void pageOfTheManualListsTheOptionsOfThisBuild() throws Exception {
+    String page = OptionReference.page(Quorate.commandLine());
+    if (Boolean.getBoolean(UPDATE)) {
+      Files.writeString(PAGE, page);
+    }
+    assertThat(Files.readString(PAGE))
+        .as("docs/options.md is out of date: run " + UPDATE_COMMAND)
+        .isEqualTo(page);
+    assertThat(page).contains("| `data-dir` |", "| `region-split-size` | SIZE |");
+  }
+
+  @Test
+  void referenceListsTheCommandsOfThisBuild() throws Exception {
+    Path file = PAGE.resolveSibling("commands.md");
+    String page = CommandReference.page(Quorate.commandLine());
+    if (Boolean.getBoolean(UPDATE)) {
+      Files.writeString(file, page);
+    }
+    assertThat(Files.readString(file))
+        .as("docs/commands.md is out of date: run " + UPDATE_COMMAND)
+        .isEqualTo(page);
+    assertThat(page)
+        .contains("### quorate region split", "| `--key-column NAME` |")
+        .doesNotContain("${");
+  }
+
+  /** Stands for a value where there is no default, such as HOST:PORT. */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("#[a-z-]+=(\\p{Lu}[\\p{Lu}:,@=|…]*|true\\|false)");
+
+  /**
+   * The command line reads its own examples: every commented option exists and accepts its default.
+   */
+  @ParameterizedTest
+  @EnumSource(OptionReference.Server.class)
+  void everyLineOfTheConfigurationFileIsAnOption(OptionReference.Server server) throws Exception {
+    String text = Objects.requireNonNull(
+        PackageFiles.texts().get("conf/" + server.command() + ".properties"));
+    List<String> lines = text.lines()
+        .filter(line -> !PLACEHOLDER.matcher(line).matches())
+        .map(line -> line.replaceFirst("^#(?=[a-z])", ""))
+        .toList();
+    Path file = Files.write(directory.resolve("all.properties"), lines);
+    StringWriter err = new StringWriter();
+    int exitCode = Quorate.execute(
+        new PrintWriter(new StringWriter()),
+        new PrintWriter(err, true),
+        server.command(),
+        "run",
+        "--config",
+        file.toString(),
+        "--help");
+    assertThat(exitCode).as(err.toString()).isEqualTo(ExitCode.OK);
+    assertThat(lines)
+        .filteredOn(line -> line.matches("listen(-client-urls)?=.*"))
+        .hasSize(1);
+  }
+
+  @Test
+  void completionKnowsCommandsAndOptions() {
+    assertThat(PackageFiles.texts().get("completion/quorate"))
+        .contains("region", "--data-dir")
+        .doesNotContain("soak-faults");
+    assertThat(PackageFiles.texts().get("completion/_quorate")).startsWith("#compdef quorate\n");
+  }
+}

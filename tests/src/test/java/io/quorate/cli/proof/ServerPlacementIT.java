@@ -1,0 +1,268 @@
+package io.quorate.cli.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.cli.Quorate;
+import io.quorate.cli.ServerLines;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.RecoveryClient;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.concurrent.Termination;
+import io.quorate.health.HealthQuestion;
+import io.quorate.model.Bytes;
+import io.quorate.model.HostPort;
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.PlacementNode;
+import io.quorate.proto.AllocateIdsRequest;
+import io.quorate.proto.ChangeMemberResponse;
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.PlacementServiceGrpc;
+import io.quorate.proto.RebuildRequest;
+import io.quorate.proto.RebuildResponse;
+import io.quorate.server.ServerNode;
+import io.quorate.store.StoreAddresses;
+import io.quorate.store.StoreConfig;
+import io.quorate.store.StoreNode;
+import io.quorate.testing.FreeBase;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Servers in this JVM: how their placement drivers come and go, and share the ports with their
+ * stores.
+ */
+class ServerPlacementIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Bytes KEY = Bytes.utf8("k");
+
+  @TempDir
+  private Path directory;
+
+  private final int basePort = FreeBase.port();
+  private final Deque<AutoCloseable> running = new ArrayDeque<>();
+  private MeterRegistry lastMetrics = new SimpleMeterRegistry();
+  private long revision;
+
+  @AfterEach
+  void stopAll() {
+    Termination.closeAll(running);
+  }
+
+  @Test
+  void separateProcessesBecomeAServerAndItsPlacementDriverMovesOutAgain() {
+    PlacementNode first = separatePd(1, Map.of());
+    StoreNode store = StoreNode.start(StoreConfig.defaults(
+        StoreAddresses.of(HostPort.parse(address(10)), HostPort.parse(address(11))),
+        Endpoint.parseList(address(1)),
+        directory.resolve("a/store")));
+    running.push(store);
+    QuorateClient client = client(1);
+    write(client);
+
+    store.close();
+    ServerNode joined = server("a", 10, "--add-placement-driver --join " + address(1));
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> joined
+            .health()
+            .check(HealthQuestion.READY)
+            .join()
+            .problem(HealthQuestion.READY)
+            .isEmpty());
+    complete(() -> client.placement().group().remove(1));
+    write(client);
+    first.close();
+    MemberStatus member = client.placement().group().list().join().stream()
+        .filter(each -> each.getMemberId() != 1)
+        .findFirst()
+        .orElseThrow();
+    assertThat(member.getClientAddress()).isEqualTo(address(10));
+    // The address of --join is no longer in use.
+    joined.close();
+    ServerNode server = server("a", 10, "--join " + address(1));
+    write(client);
+
+    separatePd(2, Map.of(2L, address(2), member.getMemberId(), member.getAddress()));
+    complete(() -> client.placement().group().add(2));
+    complete(() -> client.placement().group().remove(member.getMemberId()));
+    await().atMost(TIMEOUT).until(() -> !server.summary().contains("placement driver"));
+    write(client);
+    server.close();
+    assertThat(server("a", 10, "").summary())
+        .startsWith("server with store " + store.identity().store() + " serves");
+    write(client(10));
+  }
+
+  @Test
+  void singleServerThatHasGrownCreatesNoSecondClusterWithoutItsData() throws Exception {
+    ServerNode first = server("a", 10, "--replicas=1 --name=a --quota-backend-bytes=123456");
+    server("b", 20, "--name=b --join http://" + address(11));
+    QuorateClient client = client(20);
+    write(client);
+    assertHealthOfTwoServers();
+    assertThat(enableAuthentication(10))
+        .as("the second server has no key")
+        .contains("--cluster-key");
+
+    first.close();
+    Files.move(directory.resolve("a/pd-1"), directory.resolve("lost"));
+    assertThatThrownBy(() -> server("a", 10, "")).hasMessageContaining("--rebuild");
+    ServerNode rebuilt = server("a", 10, "--replicas=1 --rebuild=r1");
+    RecoveryClient recovery = client.placement().recovery();
+    ConditionFactory retrying = await().atMost(TIMEOUT).ignoreExceptions();
+    retrying.until(
+        () -> recovery.rebuild(RebuildRequest.getDefaultInstance()).join().getStoresCount() == 2);
+    // The response to the request that finishes it may be lost.
+    retrying.until(() -> recovery
+        .rebuild(RebuildRequest.newBuilder().setFinish(true).build())
+        .thenApply(RebuildResponse::getFinished)
+        .exceptionally(failure -> failure.toString().contains("no rebuild is in progress"))
+        .join());
+    write(client);
+
+    rebuilt.close();
+    assertThatThrownBy(() -> server("empty", 10, "")).hasMessageContaining("existing cluster");
+    stopAll();
+    assertThatThrownBy(() -> server("empty", 10, "")).hasMessageContaining("existing cluster");
+  }
+
+  @Test
+  void singleServerEnablesAuthenticationAndThenRequiresItsKey() {
+    ServerNode single = server("a", 10, "");
+    assertThat(callPeerPort()).isEqualTo(Status.Code.OK);
+
+    assertThat(enableAuthentication(10))
+        .containsIgnoringCase("enabled")
+        .doesNotContain("--cluster-key");
+    assertThat(callPeerPort()).isEqualTo(Status.Code.UNAUTHENTICATED);
+    single.close();
+    server("a", 10, "");
+    assertThat(callPeerPort()).isEqualTo(Status.Code.UNAUTHENTICATED);
+    assertThat(command(10, "put k v --user root:secret")).contains("OK");
+  }
+
+  private String enableAuthentication(int offset) {
+    command(offset, "user add root:secret");
+    command(offset, "user grant-role root root");
+    return command(offset, "auth enable");
+  }
+
+  private String command(int offset, String line) {
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output, true);
+    Quorate.execute(out, out, (line + " --timeout 60s --pd " + address(offset)).split(" ", -1));
+    return output.toString();
+  }
+
+  /** Sends a request of cluster processes without a key. */
+  private Status.Code callPeerPort() {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(address(11)).usePlaintext().build();
+    try {
+      var unused = PlacementServiceGrpc.newBlockingStub(channel)
+          .allocateIds(AllocateIdsRequest.getDefaultInstance());
+      return Status.Code.OK;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  /** The first server has the only replica and the only PD. */
+  private void assertHealthOfTwoServers() {
+    await().atMost(TIMEOUT).untilAsserted(() -> {
+      assertThat(quorate("status")).startsWith("0").contains("survives  0 further failures");
+      assertThat(lastMetrics.get("etcd.server.quota.backend").gauge().value()).isEqualTo(123456);
+    });
+    assertThat(quorate("server can-stop a")).startsWith("1 a must not stop");
+    assertThat(quorate("server can-stop b")).startsWith("0 b can stop");
+    assertThat(quorate("server can-stop c")).startsWith("2").contains("no member is named 'c'");
+  }
+
+  /** Returns the exit code and the output. */
+  private String quorate(String command) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    return Quorate.execute(out, out, (command + " --pd " + address(20)).split(" ", -1)) + " "
+        + text;
+  }
+
+  @Test
+  void directoryOfEtcdIsLeftAlone() throws Exception {
+    Files.createDirectories(directory.resolve("etcd/member/wal"));
+
+    assertThatThrownBy(() -> server("etcd", 10, "")).hasMessageContaining("quorate migrate");
+    assertThat(directory.resolve("etcd").toFile().list()).containsExactly("member");
+  }
+
+  private String address(long offset) {
+    return "127.0.0.1:" + (basePort + offset);
+  }
+
+  private ServerNode server(String data, int offset, String options) {
+    String line =
+        "--memory=512MiB --data-dir=%s --listen-client-urls=http://%s --listen-peer-urls=http://%s %s"
+            .formatted(directory.resolve(data), address(offset), address(offset + 1L), options);
+    lastMetrics = new SimpleMeterRegistry();
+    ServerNode node = ServerNode.start(
+        ServerLines.parse(line, Map.of(), warning -> {}), lastMetrics, Supplier::get);
+    running.push(node);
+    return node;
+  }
+
+  private PlacementNode separatePd(long id, Map<Long, String> peers) {
+    PlacementNode node = PlacementNode.start(
+        PlacementConfig.defaults(directory.resolve("pd" + id))
+            .withMember(id, address(id), "", peers)
+            .withRejoin(!peers.isEmpty()),
+        new SimpleMeterRegistry());
+    running.addLast(node);
+    return node;
+  }
+
+  private QuorateClient client(int offset) {
+    QuorateClient client = QuorateClient.connect(address(offset));
+    running.push(client);
+    return client;
+  }
+
+  private static void complete(Supplier<CompletableFuture<ChangeMemberResponse>> step) {
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> step.get().join().getDone());
+  }
+
+  /** Finds the last write, and makes one with a greater revision. */
+  private void write(QuorateClient client) {
+    ConditionFactory retrying = await().atMost(TIMEOUT).ignoreExceptions();
+    assertThat(retrying
+            .until(() -> client.get(KEY).join(), Objects::nonNull)
+            .map(KeyValue::modRevision)
+            .orElse(0L))
+        .isGreaterThanOrEqualTo(revision);
+    long next = retrying.until(() -> client.put(KEY, KEY).join().revision(), Objects::nonNull);
+    assertThat(next).isGreaterThan(revision);
+    revision = next;
+  }
+}

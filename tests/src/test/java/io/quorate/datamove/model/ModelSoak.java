@@ -1,0 +1,34 @@
+package io.quorate.datamove.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.file.Directories;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs new seeds of the model test for {@code -Dmodel.minutes}. Runs only if it is selected by
+ * name.
+ */
+class ModelSoak {
+  @TempDir
+  Path directory;
+
+  @Test
+  void aLongRunReachesEveryRarePath() {
+    Coverage coverage = new Coverage();
+    long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("model.minutes", 60));
+    for (long seed = Long.getLong("seeds.from", System.currentTimeMillis());
+        System.nanoTime() - endNanos < 0;
+        seed++) {
+      Path files = directory.resolve(Long.toString(seed));
+      Scenario.run(seed, files, coverage);
+      TenantScenario.run(seed, files.resolve("tenants"));
+      Directories.delete(files);
+      System.out.println("seed " + seed + " passed: " + coverage);
+    }
+    assertThat(coverage.missing()).as("paths that no seed has reached").isEmpty();
+  }
+}

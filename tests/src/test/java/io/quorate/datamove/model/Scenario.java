@@ -1,0 +1,270 @@
+package io.quorate.datamove.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.BlockingClient;
+import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.backup.BackupException;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.client.watch.WatchOptions;
+import io.quorate.datamove.Background;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.region.history.GcLoop;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The course of one seed: fill a cluster, disturb it under load, let it recover, and compare every
+ * view with the model. Used once.
+ */
+final class Scenario {
+  private static final int CLIENTS = 4;
+  private static final int ROUNDS = 7;
+  private static final String WATCH_BARRIER = "model-watch";
+
+  private final Run run;
+  private final Random random;
+  private final Workload workload;
+  private final BlockingClient client;
+  private final ChangeLog log;
+  private final Copies copies;
+  private final Optional<Neighbours> neighbours;
+  private long compacted;
+
+  private Scenario(Run run, Random random, ChangeLog log, Copies copies) {
+    this.run = run;
+    this.random = random;
+    this.workload = new Workload(run, log::revision);
+    this.client = run.cluster().client().blocking();
+    this.log = log;
+    this.copies = copies;
+    this.neighbours =
+        run.has(Feature.NAMESPACES) ? Optional.of(new Neighbours(run)) : Optional.empty();
+    this.compacted = run.firstRevision();
+  }
+
+  static void run(long seed, Path directory, Coverage coverage) {
+    // The first numbers of Random are alike for neighbouring seeds.
+    Random random = new Random(new SplittableRandom(seed).nextLong());
+    Set<Feature> features = Feature.draw(seed, random);
+    Origin origin = List.of(Origin.values()).get(random.nextInt(Origin.values().length));
+    History history = new History();
+    try (ModelCluster cluster = new ModelCluster(directory.resolve("cluster"), features, random)) {
+      QuorateClient client = cluster.client();
+      if (random.nextBoolean()) {
+        // Garbage collection then meets the whole history in one pass.
+        hold(client, "model", 0);
+      }
+      WatchOptions watch = WatchOptions.DEFAULT;
+      if (features.contains(Feature.RETENTION)) {
+        // The watch that gives the model its order must not miss a change.
+        hold(client, WATCH_BARRIER, 0);
+        watch = watch.withBelowCompacted();
+      }
+      List<KeyValue> initial = origin.fill(client, directory, random, coverage);
+      long first = client.blocking().put(Bytes.utf8("z"), Bytes.EMPTY).revision();
+      history.acknowledged(first);
+      Run run = new Run(features, cluster, history, coverage, directory, first);
+      try (ChangeLog log = new ChangeLog(client, watch.from(first + 1));
+          Copies copies = new Copies(run)) {
+        long last = new Scenario(run, random, log, copies).play();
+        new HistoryCheck(history, initial, log.upTo(last), coverage).run();
+      }
+    } catch (Exception | AssertionError e) {
+      String reason = e.toString().replaceAll("(.)\\1{20,}", "$1…");
+      throw new AssertionError(
+          "seed " + seed + " (repeat with -Dseed=" + seed + "): "
+              + reason.substring(0, Math.min(reason.length(), 4_000)) + "\n" + origin + ", "
+              + features + "\n" + String.join("\n", history.notes),
+          e);
+    }
+  }
+
+  private static void hold(QuorateClient client, String name, long revision) {
+    client
+        .placement()
+        .history()
+        .hold(name, "model", revision, Duration.ofHours(1))
+        .join();
+  }
+
+  /** Returns a revision after all changes. */
+  private long play() throws Exception {
+    disturbUnderLoad();
+    if (run.has(Feature.RETENTION)) {
+      long automatic = run.cluster().endShortRetention();
+      if (automatic > compacted) {
+        compacted = automatic;
+        run.coverage().reached(Coverage.Path.AUTOMATIC_COMPACTION);
+      }
+    }
+    recover();
+    awaitExpiries();
+    new EveryOperation(run, workload).run();
+    long end = touch();
+    observeViews(end);
+    copies.observe(end, random);
+    copies.end();
+    collectGarbage(end);
+    observeViews(end);
+    neighbours.ifPresent(Neighbours::assertUnchanged);
+    long last = touch();
+    IntStream.rangeClosed(1, ModelCluster.STORES).forEach(run.cluster()::assertHealthy);
+    return last;
+  }
+
+  private void disturbUnderLoad() throws Exception {
+    Disturbances disturbances = new Disturbances(run, random, workload);
+    List<Background.Task> actions = new ArrayList<>(disturbances.enabled());
+    if (run.has(Feature.LARGE_VALUES)) {
+      actions.add(() -> workload.reachLimits(random));
+    }
+    if (run.has(Feature.IMPORTS)) {
+      actions.add(() -> workload.importRange(random));
+    }
+    if (run.has(Feature.BACKUP)) {
+      actions.add(copies::backUp);
+    }
+    AtomicBoolean running = new AtomicBoolean(true);
+    List<CompletableFuture<Void>> clients = random
+        .longs(CLIENTS)
+        .mapToObj(seed -> CompletableFuture.runAsync(
+            () -> workload.client(new Random(seed), running::get),
+            task -> new Thread(task).start()))
+        .toList();
+    try {
+      for (int round = 0; round < ROUNDS; round++) {
+        disturbances.awaitRequests();
+        attempt(disturbances::countFinishedOperators);
+        if (run.has(Feature.COMPACTIONS)) {
+          attempt(() -> compact(log.revision() - random.nextInt(2) * 100L));
+        }
+        if (run.has(Feature.RETENTION) && log.revision() > 0) {
+          attempt(() -> hold(run.cluster().client(), WATCH_BARRIER, log.revision()));
+        }
+        if (round % 3 == 1 && neighbours.isPresent()) {
+          attempt(neighbours.get()::disturb);
+        }
+        if (!actions.isEmpty()) {
+          attempt(actions.get(random.nextInt(actions.size())));
+        }
+      }
+    } finally {
+      running.set(false);
+      clients.forEach(CompletableFuture::join);
+    }
+  }
+
+  /** Runs an action that an earlier disturbance may make fail. */
+  private void attempt(Background.Task action) throws Exception {
+    try {
+      action.run();
+    } catch (QuorateException | BackupException | PlacementException | CompletionException e) {
+      run.history().note("failed: " + e.getMessage());
+    }
+  }
+
+  private void compact(long revision) {
+    if (revision > compacted) {
+      compacted = revision;
+      run.history().note("compaction at " + revision);
+      client.compact(revision);
+    }
+  }
+
+  /** Checks that every kind of request succeeds again. */
+  private void recover() {
+    run.cluster().processes().awaitReady(Run.TIMEOUT);
+    Requests requests = new Requests(random, run.features(), () -> 0);
+    for (int i = 0; i < 20; i++) {
+      Request request = requests.next();
+      assertThat(workload.send(new SdkDriver(client), request, Run.TIMEOUT))
+          .as("%s after the disturbances", request)
+          .isTrue();
+    }
+  }
+
+  /** Returns when no key changes by itself any more. */
+  private void awaitExpiries() {
+    for (long lease : run.history().endingLeases) {
+      // A revocation may not have arrived.
+      run.cluster().client().leases().revoke(lease).exceptionally(ended -> null).join();
+    }
+    Run.eventually("keys expire")
+        .ignoreException(UnavailableException.class)
+        .until(() -> client.range(KeyRange.prefix(Bytes.utf8("k/"))).kvs().stream()
+            .noneMatch(
+                kv -> kv.ttlMillis() > 0 || run.history().endingLeases.contains(kv.lease())));
+  }
+
+  private long touch() {
+    long revision = client
+        .put(Bytes.utf8("z"), Bytes.EMPTY, PutOptions.DEFAULT.withTimeout(Run.TIMEOUT))
+        .revision();
+    run.history().acknowledged(revision);
+    return revision;
+  }
+
+  private void observeViews(long end) {
+    log.upTo(end);
+    workload.gets(IntStream.range(0, Requests.KEYS).mapToObj(Requests::key).toList());
+    workload.readPast(Requests.ALL, end);
+    workload.readPast(Requests.ALL, compacted);
+    client.leases().list().forEach(workload::listLease);
+    long count = client.count(Requests.ALL);
+    run.history()
+        .observe(
+            "count",
+            model -> assertThat(count).isEqualTo(model.range(Requests.ALL, end).size()));
+    try (ChangeLog again = new ChangeLog(
+        run.cluster().client(), WatchOptions.DEFAULT.from(compacted).withAnyReplica())) {
+      Differences.assertNone(again.between(compacted, end), log.between(compacted, end));
+    }
+    for (int store = 1; store <= ModelCluster.STORES; store++) {
+      observeReplicas(store, end);
+    }
+  }
+
+  /** Reads each replica of a store by itself: by a scan, and key by key through its index. */
+  private void observeReplicas(int store, long end) {
+    BlockingClient near = run.cluster().clientNear(store).blocking();
+    RangeOptions local = RangeOptions.DEFAULT.withStale().at(end).withTimeout(Run.TIMEOUT);
+    Stream.concat(
+            Stream.of(Requests.ALL),
+            IntStream.range(0, Requests.KEYS).mapToObj(key -> KeyRange.single(Requests.key(key))))
+        .forEach(range ->
+            workload.observe("read from store " + store, range, end, near.range(range, local)));
+  }
+
+  private void collectGarbage(long end) {
+    compact(end);
+    for (int store = 1; store <= ModelCluster.STORES; store++) {
+      GcLoop gc = run.cluster().engine(store).history();
+      Run.eventually("garbage collection on store " + store)
+          .until(() -> (neighbours.isPresent()
+                  ? gc.settledTargets().getOrDefault(1, 0L)
+                  : gc.progress().settled())
+              >= end);
+      if (gc.progress().removed() > 0) {
+        run.coverage().reached(Coverage.Path.COLLECTED_VERSIONS);
+      }
+    }
+  }
+}

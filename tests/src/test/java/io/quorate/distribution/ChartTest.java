@@ -1,0 +1,197 @@
+package io.quorate.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.marcnuri.helm.Helm;
+import com.marcnuri.helm.LintResult;
+import com.marcnuri.helm.TemplateCommand;
+import io.quorate.cli.Quorate;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Renders the Helm chart, and gives the command lines in it to the program. */
+class ChartTest {
+  private static final Helm CHART =
+      new Helm(Path.of("../distribution/src/files/kubernetes/quorate"));
+
+  private static Map<String, JsonNode> render(TemplateCommand command) throws IOException {
+    ObjectMapper yaml = new ObjectMapper(new YAMLFactory());
+    Map<String, JsonNode> objects = new TreeMap<>();
+    String text = command.withName("db").withNamespace("prod").call();
+    yaml.readerFor(JsonNode.class).<JsonNode>readValues(text).forEachRemaining(object -> {
+      if (object.has("kind")) {
+        objects.put(
+            object.get("kind").asText() + " " + object.at("/metadata/name").asText(), object);
+      }
+    });
+    return objects;
+  }
+
+  private static List<String> arguments(JsonNode workload) {
+    List<String> arguments = new ArrayList<>();
+    workload
+        .at("/spec/template/spec/containers/0/args")
+        .forEach(argument -> arguments.add(argument
+            .asText()
+            .replace("$(POD_NAME)", "db-store-0")
+            .replace("$(BOOTSTRAP_STORES)", "3")));
+    return arguments;
+  }
+
+  private static void assertAccepted(List<String> arguments) {
+    List<String> line = new ArrayList<>(arguments);
+    line.add("--help");
+    StringWriter err = new StringWriter();
+    int exitCode = Quorate.execute(
+        new PrintWriter(new StringWriter()),
+        new PrintWriter(err, true),
+        line.toArray(String[]::new));
+    assertThat(exitCode).as(line + ": " + err).isZero();
+  }
+
+  @Test
+  void eachNamespaceHasAServiceForItsPort() throws Exception {
+    JsonNode service =
+        render(CHART.template().set("namespacePorts.my_shop", 2479)).get("Service db-ns-my-shop");
+    assertThat(service.at("/spec/ports/0/targetPort").asInt()).isEqualTo(2479);
+    assertThat(service.at("/spec/selector"))
+        .isEqualTo(render(CHART.template()).get("Service db").at("/spec/selector"));
+  }
+
+  @Test
+  void chartHasNoFindings() {
+    LintResult result = CHART.lint().strict().call();
+    assertThat(result.isFailed()).as(result.getMessages().toString()).isFalse();
+  }
+
+  @Test
+  void defaultClusterHasItsWorkloadsServicesAndBudgets() throws Exception {
+    Map<String, JsonNode> objects = render(CHART.template());
+    assertThat(objects)
+        .containsOnlyKeys(
+            "ConfigMap db-pd",
+            "PodDisruptionBudget db-pd",
+            "PodDisruptionBudget db-store",
+            "Service db",
+            "Service db-pd",
+            "Service db-store",
+            "StatefulSet db-pd",
+            "StatefulSet db-store",
+            "ConfigMap db-updater",
+            "Deployment db-updater",
+            "Role db-updater",
+            "RoleBinding db-updater",
+            "ServiceAccount db-updater");
+    JsonNode store = objects.get("StatefulSet db-store");
+    assertThat(arguments(store))
+        .contains("--advertise=db-store-0.db-store.prod.svc.cluster.local:2379")
+        .anyMatch(
+            argument -> argument.startsWith("--pd=db-pd-0.db-pd.prod.svc.cluster.local:2381,"));
+    assertAccepted(arguments(store));
+    assertThat(store.at("/spec/template/spec/terminationGracePeriodSeconds").asInt())
+        .isEqualTo(60);
+    for (String workload : List.of("db-pd", "db-store")) {
+      JsonNode pod = objects.get("StatefulSet " + workload).at("/spec/template");
+      JsonNode selector = objects.get("Service " + workload).at("/spec/selector");
+      assertThat(pod.at("/metadata/labels")).isEqualTo(selector);
+      assertThat(objects.get("PodDisruptionBudget " + workload).at("/spec/selector/matchLabels"))
+          .isEqualTo(selector);
+      assertThat(
+              pod.at(
+                  "/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0/labelSelector/matchLabels"))
+          .isEqualTo(selector);
+    }
+  }
+
+  @Test
+  void securityAndFurtherOptionsReachTheProcesses(@TempDir Path directory) throws Exception {
+    Path values = Files.writeString(directory.resolve("values.yaml"), """
+        clusterKeySecret: key
+        tlsSecret: tls
+        splitKeys: [g, p]
+        antiAffinity: preferred
+        clientCertificates: user
+        store: {extraArgs: [--labels=zone=a]}
+        """);
+    Map<String, JsonNode> objects = render(CHART.template().withValuesFile(values));
+    List<String> pd = new ArrayList<>(List.of("pd", "run", "--id=1"));
+    pd.addAll(arguments(objects.get("StatefulSet db-pd")));
+    assertThat(pd).contains("--split-keys=g,p", "--cluster-key=/etc/quorate/cluster-key/key");
+    assertAccepted(pd);
+    List<String> store = arguments(objects.get("StatefulSet db-store"));
+    assertThat(store)
+        .contains("--labels=zone=a", "--cert-file=/etc/quorate/tls/tls.crt", "--client-cert-auth");
+    assertAccepted(store);
+    assertThat(objects.get("StatefulSet db-store").at("/spec/template/spec/volumes"))
+        .hasSize(3);
+  }
+
+  @Test
+  void moreStoresRestartNoPod() throws Exception {
+    Map<String, JsonNode> three = render(CHART.template().set("zones", true));
+    Map<String, JsonNode> four =
+        render(CHART.template().set("zones", true).set("store.replicas", 4));
+    for (String workload : List.of("StatefulSet db-pd", "StatefulSet db-store")) {
+      assertThat(four.get(workload).at("/spec/template"))
+          .isEqualTo(three.get(workload).at("/spec/template"));
+    }
+    assertAccepted(arguments(four.get("StatefulSet db-store")));
+  }
+
+  @Test
+  void serversAreOneWorkloadThatGrowsWithoutRestarts() throws Exception {
+    Map<String, JsonNode> three =
+        render(CHART.template().set("servers", true).set("tlsSecret", "tls").set("zones", true));
+    Map<String, JsonNode> four = render(CHART
+        .template()
+        .set("servers", true)
+        .set("tlsSecret", "tls")
+        .set("zones", true)
+        .set("store.replicas", 4));
+
+    assertThat(three)
+        .containsOnlyKeys(
+            "PodDisruptionBudget db-store",
+            "Service db",
+            "Service db-store",
+            "StatefulSet db-store",
+            "ConfigMap db-updater",
+            "Deployment db-updater",
+            "Role db-updater",
+            "RoleBinding db-updater",
+            "ServiceAccount db-updater");
+    JsonNode servers = three.get("StatefulSet db-store");
+    assertThat(servers.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
+    String first = "https://db-store-0.db-store.prod.svc.cluster.local:2380";
+    assertThat(arguments(servers))
+        .startsWith("server", "run", "--name=db-store-0")
+        .contains("--initial-advertise-peer-urls=" + first, "--location-labels=zone,host")
+        .anyMatch(argument ->
+            argument.startsWith("--initial-cluster=db-store-0=" + first + ",db-store-1="));
+    assertAccepted(arguments(servers));
+    assertThat(four.get("StatefulSet db-store").at("/spec/template"))
+        .isEqualTo(servers.at("/spec/template"));
+    assertThatThrownBy(
+            () -> CHART.template().set("servers", true).set("store.replicas", 2).call())
+        .hasMessageContaining("at least pd.replicas");
+  }
+
+  @Test
+  void numberOfPlacementDriversIsChecked() {
+    assertThatThrownBy(() -> CHART.template().set("pd.replicas", 2).call())
+        .hasMessageContaining("pd.replicas must be 1, 3 or 5");
+  }
+}

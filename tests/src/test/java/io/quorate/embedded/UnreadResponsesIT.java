@@ -1,0 +1,242 @@
+package io.quorate.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.RequestMemory.State;
+import io.quorate.model.Bytes;
+import io.quorate.model.HostPort;
+import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests clients that send large bursts or do not read their responses. The small store must still
+ * serve other clients.
+ */
+class UnreadResponsesIT {
+  private static final long MEMORY = 32 << 20;
+  private static final int VALUE_BYTES = 1_000_000;
+  private static final int KEYS = 10;
+
+  /**
+   * Each unread response keeps two values in memory, so these exceed the memory for large ranges.
+   */
+  private static final int STALLED = 8;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static SimpleMeterRegistry meters;
+  private static EmbeddedCluster cluster;
+
+  private final double earlierRefusals = refusals();
+
+  @BeforeAll
+  static void start() {
+    meters = new SimpleMeterRegistry();
+    cluster = EmbeddedCluster.builder()
+        .stores(1)
+        .storeMeters(() -> meters)
+        .configureStores(config -> config.withBounds(
+            config.cacheBytes(), config.limits().withMemory(MEMORY, Duration.ofMillis(300))))
+        .start();
+    for (int i = 0; i < KEYS; i++) {
+      var unused = cluster
+          .client()
+          .put(Bytes.utf8("large/" + i), Bytes.wrap(new byte[VALUE_BYTES]))
+          .join();
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @AfterEach
+  void allMemoryIsGivenBack() {
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(meters.find("quorate.request.memory.used").gauges())
+                .hasSize(Part.values().length + State.values().length)
+                .allSatisfy(part -> assertThat(part.value()).isZero()));
+  }
+
+  private static ManagedChannel connect() {
+    return NettyChannelBuilder.forTarget(cluster.storeAddress(1))
+        .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
+  }
+
+  private static RangeRequest large() {
+    return RangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8("large/"))
+        .setRangeEnd(ByteString.copyFromUtf8("large0"))
+        .build();
+  }
+
+  private static double refusals() {
+    return meters
+        .get("quorate.request.memory.refusals")
+        .tag("part", "large ranges")
+        .functionCounter()
+        .count();
+  }
+
+  private static double used(String part) {
+    Gauge gauge = meters.get("quorate.request.memory.used").tag("part", part).gauge();
+    return gauge.value();
+  }
+
+  /**
+   * Checks that other clients are served meanwhile, and that the stalled ones lose their memory.
+   */
+  private void othersAreServedUntilTheStalledAreDisconnected() {
+    ManagedChannel other = connect();
+    try {
+      Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+        assertThat(KVGrpc.newBlockingStub(other).range(large()).getKvsCount()).isEqualTo(KEYS);
+        assertThat(refusals()).as("the memory was used up").isGreaterThan(earlierRefusals);
+        assertThat(used("large ranges")).isLessThan(STALLED * VALUE_BYTES);
+      });
+    } finally {
+      other.shutdownNow();
+    }
+  }
+
+  @Test
+  void clientThatDoesNotReadItsResponseIsDisconnected() {
+    ManagedChannel channel = connect();
+    for (int i = 0; i < STALLED; i++) {
+      ClientCall<RangeRequest, RangeResponse> call =
+          channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+      call.start(new ClientCall.Listener<>() {}, new Metadata());
+      // The client requests no messages, so it reads nothing.
+      call.sendMessage(large());
+      call.halfClose();
+    }
+    try {
+      othersAreServedUntilTheStalledAreDisconnected();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  /** Sends a request over HTTP and does not read the response. */
+  private static Socket post(String path, String body) throws IOException {
+    HostPort store = HostPort.parse(cluster.storeAddress(1));
+    Socket socket = new Socket();
+    socket.setReceiveBufferSize(4096);
+    socket.connect(new InetSocketAddress(store.host(), store.port()));
+    socket
+        .getOutputStream()
+        .write(("POST " + path + " HTTP/1.1\r\nHost: store\r\nContent-Length: " + body.length()
+                + "\r\n\r\n" + body)
+            .getBytes(StandardCharsets.US_ASCII));
+    return socket;
+  }
+
+  @Test
+  void httpClientThatDoesNotReadItsResponseIsDisconnected() throws Exception {
+    List<Socket> stalled = new ArrayList<>();
+    try {
+      for (int i = 0; i < STALLED; i++) {
+        stalled.add(post("/v3/kv/range", JsonFormat.printer().print(large())));
+      }
+      othersAreServedUntilTheStalledAreDisconnected();
+    } finally {
+      for (Socket each : stalled) {
+        each.close();
+      }
+    }
+  }
+
+  @Test
+  void httpWatchersThatReadNothingHoldTheirShareOnly() throws Exception {
+    List<Socket> watchers = new ArrayList<>();
+    try {
+      for (int i = 0; i < 20; i++) {
+        // "watched" in base64 is the key.
+        watchers.add(post("/v3/watch", "{\"create_request\":{\"key\":\"d2F0Y2hlZA==\"}}"));
+      }
+      for (int i = 0; i < 20; i++) {
+        var unused = cluster
+            .client()
+            .put(Bytes.utf8("watched"), Bytes.wrap(new byte[VALUE_BYTES]))
+            .join();
+        assertThat(used("watch events")).isLessThan(MEMORY / 100 * 8 + 1);
+      }
+    } finally {
+      for (Socket each : watchers) {
+        each.close();
+      }
+    }
+  }
+
+  @Test
+  void fiftyClientsPutLargeValuesAtOnce() {
+    List<CompletableFuture<Void>> clients = IntStream.range(0, 50)
+        .mapToObj(i -> CompletableFuture.runAsync(
+            () -> putUntilAccepted("storm/" + i), task -> new Thread(task).start()))
+        .toList();
+    // A client with small requests is served at the same time.
+    while (clients.stream().anyMatch(client -> !client.isDone())) {
+      assertThat(cluster.client().get(Bytes.utf8("small")).join()).isEmpty();
+    }
+    clients.forEach(CompletableFuture::join);
+    assertThat(cluster
+            .client()
+            .count(io.quorate.model.KeyRange.prefix(Bytes.utf8("storm/")))
+            .join())
+        .isEqualTo(50);
+  }
+
+  private static void putUntilAccepted(String key) {
+    PutRequest put = PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+        .build();
+    ManagedChannel channel = connect();
+    try {
+      Awaitility.await().atMost(TIMEOUT).until(() -> {
+        try {
+          var unused = KVGrpc.newBlockingStub(channel).put(put);
+          return true;
+        } catch (StatusRuntimeException refused) {
+          assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+          return false;
+        }
+      });
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+}
