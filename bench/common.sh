@@ -35,6 +35,13 @@ parse_options() {
 # needs PROGRAM PACKAGE: exits if the program is not installed.
 needs() { command -v "$1" >/dev/null || { echo "$name: $1 is missing: install $2" >&2; exit 2; }; }
 
+# needs_etcd: puts the etcd and etcdctl that build/etcd selects first on the PATH. Exits if there is no etcd.
+needs_etcd() {
+  local directory
+  directory=$("$bench/../build/etcd" path) || exit 2
+  export PATH=$directory:$PATH
+}
+
 # until_true SECONDS WHAT COMMAND…: runs the command twice per second until it succeeds.
 until_true() {
   local seconds=$1 what=$2 i

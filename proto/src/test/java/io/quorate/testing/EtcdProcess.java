@@ -6,8 +6,8 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.RangeRequest;
-import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
-/**
- * Real etcd server with one member on local ports, from the package {@code etcd-server}. Owned by
- * one test.
- */
+/** Real etcd server with one member on local ports. Owned by one test. */
 public final class EtcdProcess implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
+  private static final Optional<Path> PROGRAM = select();
 
   private final Process process;
   private final ManagedChannel channel;
@@ -34,15 +31,35 @@ public final class EtcdProcess implements AutoCloseable {
     this.address = address;
   }
 
-  /** Returns the path of the program, or empty if it is not installed. */
+  /**
+   * Returns the program that {@code build/etcd path} selects, or empty if there is none. That is
+   * the reference version after {@code build/etcd fetch}, and otherwise the installed etcd. In that
+   * case the script says so on standard error.
+   */
   public static Optional<Path> installed() {
-    String path = System.getenv("PATH");
-    return path == null
-        ? Optional.empty()
-        : Stream.of(path.split(File.pathSeparator, -1))
-            .map(directory -> Path.of(directory, "etcd"))
-            .filter(Files::isExecutable)
-            .findFirst();
+    return PROGRAM;
+  }
+
+  private static Optional<Path> select() {
+    String directory = output(Path.of("..", "build", "etcd").toString(), "path");
+    return directory.isEmpty() ? Optional.empty() : Optional.of(Path.of(directory, "etcd"));
+  }
+
+  /** Returns the version of a program, such as {@code 3.5.30}. */
+  public static String version(Path program) {
+    String line = output(program.toString(), "--version").lines().findFirst().orElseThrow();
+    return line.substring(line.lastIndexOf(' ') + 1);
+  }
+
+  private static String output(String... command) {
+    try {
+      Process process = new ProcessBuilder(command).start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      process.getErrorStream().transferTo(System.err);
+      return output.strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

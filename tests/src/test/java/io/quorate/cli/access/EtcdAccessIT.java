@@ -13,6 +13,7 @@ import io.quorate.cli.access.DrawnSettings.Start;
 import io.quorate.proto.AllocateIdsRequest;
 import io.quorate.proto.ListStoresRequest;
 import io.quorate.proto.PlacementServiceGrpc;
+import io.quorate.testing.EtcdProcess;
 import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -191,9 +192,10 @@ class EtcdAccessIT {
   }
 
   private Map<String, String> ofEtcd(DrawnSettings settings) throws Exception {
-    Path log =
-        start("etcd", List.of("etcd"), settings.start(directory.resolve("etcd"), /* etcd= */ true));
-    assertThat(becomesReady(log, "serving client requests"))
+    String program = EtcdProcess.installed().orElseThrow().toString();
+    Path log = start(
+        "etcd", List.of(program), settings.start(directory.resolve("etcd"), /* etcd= */ true));
+    assertThat(becomesReady(log, "serving client "))
         .as("%s: %s", settings, text(log))
         .isTrue();
     Map<String, String> observed = observe(settings);
