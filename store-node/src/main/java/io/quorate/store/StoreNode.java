@@ -19,6 +19,7 @@ import io.quorate.memory.Spool;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Tenants;
+import io.quorate.proto.HeartbeatResponse;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DataLossException;
 import io.quorate.raft.storage.DiskSpaceLoop;
@@ -30,6 +31,7 @@ import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.SplitLoop;
 import io.quorate.store.health.HealthMeters;
 import io.quorate.store.health.IsolationLoop;
+import io.quorate.store.health.LeadershipHandoverLoop;
 import io.quorate.store.health.PeerStatusService;
 import io.quorate.store.health.Readiness;
 import io.quorate.store.health.StoreHealth;
@@ -51,6 +53,7 @@ import io.quorate.store.serve.InProcessStoreServer;
 import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.TenantReport;
 import io.quorate.store.serve.WatchService;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -67,15 +70,21 @@ import org.slf4j.LoggerFactory;
 public final class StoreNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
 
+  /** Time to tell etcd's clients that their streams must continue at another store. */
+  private static final Duration STREAM_END_GRACE = Duration.ofMillis(200);
+
   private final StoreConfig config;
+  private final MeterRegistry metrics;
   private final TenantReport tenants = new TenantReport();
 
-  @GuardedBy("this")
-  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  /** The open components, the newest first. */
+  private final Deque<AutoCloseable> parts;
 
   private final IdleProcessors processors = new IdleProcessors();
+  private final AddressBook addresses = new AddressBook();
   private final StoreProcess process;
   private final StorePorts ports;
+  private final ChannelFactory channels;
   private final PlacementClient placement;
   private final StoreIdentity identity;
   private final long memberId;
@@ -87,7 +96,9 @@ public final class StoreNode implements AutoCloseable {
   private final StoreService exchange;
   private final WatchService watches;
   private final InProcessStoreServer own;
-  private final HeartbeatLoop heartbeatLoop;
+  private final HeartbeatLoop heartbeats;
+  private final SplitLoop splits;
+  private final PlacementCommandLoop commands;
   private final StoreHealth health;
   private final StoreSpace space;
   private final Readiness readiness;
@@ -123,7 +134,9 @@ public final class StoreNode implements AutoCloseable {
       StoreConfig config, MeterRegistry metrics, StoreEngineConfig limits, StoreProcess process) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
-      return new StoreNode(config, limits, metrics, process, opened);
+      StoreNode node = new StoreNode(config, limits, metrics, process, opened);
+      node.serve();
+      return node;
     } catch (RuntimeException e) {
       Termination.closeAll(opened);
       throw e instanceof DataLossException
@@ -132,41 +145,42 @@ public final class StoreNode implements AutoCloseable {
     }
   }
 
+  /**
+   * Opens the data directory, joins the cluster and connects the components. No region runs and no
+   * request is served before {@link #serve}.
+   *
+   * @param parts receives each component when it is open, so that the caller can close them after a
+   *     failure
+   */
   private StoreNode(
       StoreConfig config,
       StoreEngineConfig limits,
       MeterRegistry metrics,
       StoreProcess process,
-      Deque<AutoCloseable> opened) {
+      Deque<AutoCloseable> parts) {
     this.config = config;
+    this.metrics = metrics;
     this.process = process;
-    this.memory = config.limits().memory(Spool.in(config.dataDir()));
-    StoreIdentityStore directory = StoreIdentityStore.open(config.dataDir());
-    opened.push(directory);
+    this.parts = parts;
+    memory = config.limits().memory(Spool.in(config.dataDir()));
+    StoreIdentityStore directory = closeLater(StoreIdentityStore.open(config.dataDir()));
     StoreIdentity known = directory.readOrCreate();
-    DiskSpaceLoop disk = DiskSpaceLoop.open(config.dataDir(), config.space());
-    opened.push(disk);
-    space = new StoreSpace(disk);
+    space = new StoreSpace(closeLater(DiskSpaceLoop.open(config.dataDir(), config.space())));
 
-    ports = process.ports().apply(opened);
-    ChannelFactory channels = PartConfigs.peerChannels(config, ports.peerLoops());
-    opened.push(channels);
-    placement = PlacementClient.connect(PartConfigs.placement(config, known), channels);
-    opened.push(placement);
+    ports = process.ports().apply(parts);
+    channels = closeLater(PartConfigs.peerChannels(config, ports.peerLoops()));
+    placement = closeLater(PlacementClient.connect(PartConfigs.placement(config, known), channels));
     JoinClient joining = new JoinClient(placement, config, process.failure());
     identity = joining.join(known, descriptor(known));
     memberId = joining.repeat(() -> process.memberId().apply(placement, identity.store()));
 
-    AddressBook addresses = new AddressBook();
     RegionReporter reporter = new RegionReporter();
-    engine = openEngine(limits, directory, channels, addresses, reporter, metrics);
-    opened.push(engine);
+    engine = closeLater(openEngine(limits, directory, reporter));
     if (!identity.equals(known)) {
       // After the database was created, and before its first vote: from now on it must exist.
       directory.write(identity);
     }
-    opened.push(space);
-    space.bind(metrics);
+    closeLater(space).bind(metrics);
     health = new StoreHealth(engine.database(), engine::failures);
     readiness = new Readiness(engine.raft(), health, space, process.health());
 
@@ -176,15 +190,37 @@ public final class StoreNode implements AutoCloseable {
     EnvelopeCheck envelopes = new EnvelopeCheck(identity);
     exchange = storeService(envelopes);
     watches = new WatchService(envelopes, namespaces.guards()::watches, memory);
-    own = new InProcessStoreServer(
-        config.key(), namespaces.selecting(exchange, watches), ports.clients().placement());
-    opened.push(own);
+    own = closeLater(new InProcessStoreServer(
+        config.key(), namespaces.selecting(exchange, watches), ports.clients().placement()));
     StoreMetrics.bind(metrics, engine, exchange, watches);
-    heartbeatLoop = startServing(addresses, reporter, metrics, opened);
-    opened.push(watchIsolation(addresses, channels, metrics));
-    opened.push(StoreRelays.serve(config, process.clientTls(), ports, addresses, placement)
+
+    RecoveryOrders recovery = recoveryOrders();
+    heartbeats = closeLater(heartbeatLoop(recovery));
+    splits = closeLater(new SplitLoop(config.split(), engine, placement, heartbeats.partsByLoad()));
+    namespaces.loops().forEach(parts::push);
+    commands = closeLater(commandLoop(recovery));
+    reporter.reportTo(heartbeats);
+  }
+
+  private <T extends AutoCloseable> T closeLater(T part) {
+    parts.push(part);
+    return part;
+  }
+
+  /** Starts the regions, then the services for clients, then the background work. */
+  private void serve() {
+    ports.peers().serve(engine.raft().transportService());
+    engine.start();
+    serveSdk();
+    serveEtcd();
+    heartbeats.start(placement);
+    HealthMeters.bind(metrics, engine, heartbeats, space, readiness);
+    space.follow(engine, heartbeats::wake);
+    splits.start();
+    namespaces.start();
+    parts.push(watchIsolation());
+    parts.push(StoreRelays.serve(config, process.clientTls(), ports, addresses, placement)
         .bind(metrics, channels));
-    parts.addAll(opened);
     logReady();
   }
 
@@ -205,12 +241,11 @@ public final class StoreNode implements AutoCloseable {
         DataAudit.of(config.requestLog()));
   }
 
-  private IsolationLoop watchIsolation(
-      AddressBook addresses, ChannelFactory channels, MeterRegistry metrics) {
-    StoreMetrics.bind(metrics, channels, heartbeatLoop::placementSilence);
-    ports.peers().serve(new PeerStatusService(heartbeatLoop::placementSilence));
+  private IsolationLoop watchIsolation() {
+    StoreMetrics.bind(metrics, channels, heartbeats::placementSilence);
+    ports.peers().serve(new PeerStatusService(heartbeats::placementSilence));
     return IsolationLoop.start(
-        config, identity.store(), engine, addresses, channels, heartbeatLoop::placementSilence);
+        config, identity.store(), engine, addresses, channels, heartbeats::placementSilence);
   }
 
   private void logReady() {
@@ -236,14 +271,9 @@ public final class StoreNode implements AutoCloseable {
   }
 
   private StoreEngine openEngine(
-      StoreEngineConfig limits,
-      StoreIdentityStore directory,
-      ChannelFactory channels,
-      AddressBook addresses,
-      RegionListener listener,
-      MeterRegistry metrics) {
+      StoreEngineConfig limits, StoreIdentityStore directory, RegionListener listener) {
     EngineParts engineParts = new EngineParts(
-        database -> raftHost(database, channels, addresses, metrics),
+        this::raftHost,
         highestRevision -> new PlacementOracle(placement, highestRevision, process.member()),
         listener,
         metrics,
@@ -256,11 +286,7 @@ public final class StoreNode implements AutoCloseable {
         engineParts);
   }
 
-  private RaftHost raftHost(
-      RaftDatabase database,
-      ChannelFactory channels,
-      AddressBook addresses,
-      MeterRegistry metrics) {
+  private RaftHost raftHost(RaftDatabase database) {
     return RaftHost.open(
         PartConfigs.raft(config, identity, memory),
         database,
@@ -269,19 +295,14 @@ public final class StoreNode implements AutoCloseable {
         metrics);
   }
 
-  private HeartbeatLoop startServing(
-      AddressBook addresses,
-      RegionReporter reporter,
-      MeterRegistry metrics,
-      Deque<AutoCloseable> opened) {
-    ports.peers().serve(engine.raft().transportService());
-    PlacementCommandLoop[] orders = new PlacementCommandLoop[1];
-    RecoveryOrders recovery = new RecoveryOrders(
-        engine,
-        // A PD whose data is being rebuilt learns the stores from their own registrations.
-        () -> JoinClient.announce(placement, descriptor(identity)),
-        health::fail);
-    HeartbeatLoop heartbeats = new HeartbeatLoop(
+  private RecoveryOrders recoveryOrders() {
+    // A PD whose data is being rebuilt learns the stores from their own registrations.
+    return new RecoveryOrders(
+        engine, () -> JoinClient.announce(placement, descriptor(identity)), health::fail);
+  }
+
+  private HeartbeatLoop heartbeatLoop(RecoveryOrders recovery) {
+    return new HeartbeatLoop(
         config,
         identity,
         engine,
@@ -294,38 +315,26 @@ public final class StoreNode implements AutoCloseable {
             .andThen(readiness::addTo)
             .andThen(namespaces::addTo),
         processors,
-        response -> {
-          space.onHeartbeat(response);
-          engine.history().target(response.getFloor());
-          namespaces.onHeartbeat(response);
-          readiness.onHeartbeat(response);
-          orders[0].take(response.getOrdersList());
-        },
+        this::onHeartbeat,
         this::stopIfClusterKeyIsMissing);
-    SplitLoop splits = new SplitLoop(config.split(), engine, placement, heartbeats.partsByLoad());
-    orders[0] = new PlacementCommandLoop(
+  }
+
+  private PlacementCommandLoop commandLoop(RecoveryOrders recovery) {
+    return new PlacementCommandLoop(
         identity.store(),
         engine,
         splits,
         recovery,
         config.raft().electionTimeout(),
         heartbeats::sendFullHeartbeat);
-    opened.push(heartbeats);
-    opened.push(splits);
-    namespaces.loops().forEach(opened::push);
-    opened.push(orders[0]);
-    reporter.reportTo(heartbeats);
-    engine.start();
-    tenants.include("sdk", exchange.gate());
-    serveSdk();
+  }
 
-    serveEtcd(metrics, opened);
-    heartbeats.start(placement);
-    HealthMeters.bind(metrics, engine, heartbeats, space, readiness);
-    space.follow(engine, heartbeats::wake);
-    splits.start();
-    namespaces.start();
-    return heartbeats;
+  private void onHeartbeat(HeartbeatResponse response) {
+    space.onHeartbeat(response);
+    engine.history().target(response.getFloor());
+    namespaces.onHeartbeat(response);
+    readiness.onHeartbeat(response);
+    commands.take(response.getOrdersList());
   }
 
   /**
@@ -341,14 +350,14 @@ public final class StoreNode implements AutoCloseable {
   }
 
   private void serveSdk() {
+    tenants.include("sdk", exchange.gate());
     namespaces.selecting(exchange, watches).forEach(ports.clients()::serve);
     if (process.server()) {
       namespaces.selecting(exchange, watches).forEach(ports.peers()::serve);
     }
   }
 
-  private void serveEtcd(MeterRegistry metrics, Deque<AutoCloseable> opened) {
-
+  private void serveEtcd() {
     EtcdGateway gateway = EtcdGateway.open(
         self(),
         new EtcdGateway.Surroundings(
@@ -363,7 +372,7 @@ public final class StoreNode implements AutoCloseable {
         readiness::health);
     probe = gateway.health();
 
-    opened.push(gateway);
+    parts.push(gateway);
     tenants.include("etcd", gateway.gate());
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
@@ -373,7 +382,7 @@ public final class StoreNode implements AutoCloseable {
         .forEach(ports.clients()::serve);
     ports.clients().onStop(gateway::endStreams);
     ports.http().serve(gateway::http);
-    opened.push(namespaces.listen(gateway, new GrpcMetrics(metrics), ports.clients()));
+    parts.push(namespaces.listen(gateway, new GrpcMetrics(metrics), ports.clients()));
   }
 
   /**
@@ -475,7 +484,7 @@ public final class StoreNode implements AutoCloseable {
     }
     closed = true;
     long startedAt = System.nanoTime();
-    shutdown().run();
+    leaveService();
     Termination.closeAll(parts);
     LOG.info(
         "store stopped: store={} elapsed_ms={}",
@@ -483,9 +492,26 @@ public final class StoreNode implements AutoCloseable {
         (System.nanoTime() - startedAt) / 1_000_000);
   }
 
-  private StoreShutdown shutdown() {
-    return new StoreShutdown(
-        config, identity.store(), ports, engine, heartbeatLoop, exchange, watches);
+  /** Transfers the leaderships and waits for pending requests, as far as the store still can. */
+  private void leaveService() {
+    if (engine.database().hasFailed()) {
+      // The store can neither answer nor transfer a leadership: its log takes no entry.
+      disconnectPeers();
+      ports.clients().close(STREAM_END_GRACE);
+      return;
+    }
+    heartbeats.stopping();
+    new LeadershipHandoverLoop(engine, identity.store())
+        .run(config.shutdownTimeout().dividedBy(2));
+    exchange.closeWhenIdle();
+    watches.close();
+    ports.clients().close(config.shutdownTimeout().dividedBy(4));
+  }
+
+  /** Other replicas then elect new leaders without waiting for an election timeout. */
+  private void disconnectPeers() {
+    engine.raft().disconnect();
+    ports.peers().close();
   }
 
   /**
@@ -495,7 +521,8 @@ public final class StoreNode implements AutoCloseable {
   public synchronized void kill() {
     if (!closed) {
       closed = true;
-      shutdown().disconnect();
+      disconnectPeers();
+      ports.clients().close();
       Termination.closeAll(parts);
     }
   }
