@@ -41,12 +41,17 @@ final class ClusterLiveness {
   }
 
   private boolean isUp(StoreId store) {
-    return heartbeatTracker.wasHeard(store)
-        && limits.judge(heartbeatTracker.silence(store, nowNanos)) == StoreDescriptor.State.UP;
+    return heartbeatTracker.stores().hasReported(store)
+        && limits.judge(heartbeatTracker.stores().silence(store, nowNanos))
+            == StoreDescriptor.State.UP;
   }
 
   private boolean isFull(StoreId store) {
-    return heartbeatTracker.stats(store).filter(StoreStats::getOutOfSpace).isPresent();
+    return heartbeatTracker
+        .stores()
+        .stats(store)
+        .filter(StoreStats::getOutOfSpace)
+        .isPresent();
   }
 
   /** Returns the live stores that are out of disk space, ordered by id. */
@@ -107,7 +112,8 @@ final class ClusterLiveness {
    * silent one.
    */
   StoreDescriptor.State liveness(StoreId store) {
-    if (limits.judge(heartbeatTracker.outage(store, nowNanos)) == StoreDescriptor.State.DOWN) {
+    if (limits.judge(heartbeatTracker.stores().outage(store, nowNanos))
+        == StoreDescriptor.State.DOWN) {
       return StoreDescriptor.State.DOWN;
     }
     return isUp(store) ? StoreDescriptor.State.UP : StoreDescriptor.State.DISCONNECTED;
@@ -125,7 +131,7 @@ final class ClusterLiveness {
   }
 
   private StoreStatus status(StoreDescriptor store, boolean connected) {
-    Duration silence = heartbeatTracker.silence(store.id(), nowNanos);
+    Duration silence = heartbeatTracker.stores().silence(store.id(), nowNanos);
     StoreStatus.Builder status = StoreStatus.newBuilder()
         .setStore(Wire.store(new StoreDescriptor(
             store.id(),
@@ -137,16 +143,16 @@ final class ClusterLiveness {
         .setSilenceMs(silence.toMillis())
         .setUnresponsive(
             !connected || silence.compareTo(limits.disconnectedAfter().dividedBy(3)) > 0);
-    heartbeatTracker.stats(store.id()).ifPresent(status::setStats);
+    heartbeatTracker.stores().stats(store.id()).ifPresent(status::setStats);
     return status.build();
   }
 
   /** Returns the lowest limits of the connected stores; empty if there is none. */
   Optional<RequestLimits> requestLimits() {
     return image.stores().keySet().stream()
-        .filter(store ->
-            limits.judge(heartbeatTracker.silence(store, nowNanos)) == StoreDescriptor.State.UP)
-        .flatMap(store -> heartbeatTracker.stats(store).stream())
+        .filter(store -> limits.judge(heartbeatTracker.stores().silence(store, nowNanos))
+            == StoreDescriptor.State.UP)
+        .flatMap(store -> heartbeatTracker.stores().stats(store).stream())
         .map(stats -> RequestLimits.of(stats.getLimits()))
         .reduce(RequestLimits::min);
   }

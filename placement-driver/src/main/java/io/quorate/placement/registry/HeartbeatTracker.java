@@ -2,11 +2,9 @@ package io.quorate.placement.registry;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
-import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.BootstrapRegion;
 import io.quorate.placement.cluster.ClusterImage;
@@ -24,21 +22,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Tracks the heartbeats that a PD leader has received in its term. The data is never persisted:
- * each leader starts with the regions of the log. Callers pass the time in nanoseconds of one
- * monotonic clock. Not thread-safe; the {@link RegistryHost} uses it under its lock.
+ * The region map of a PD leader, according to the heartbeats of its term. {@link StoreReports} has
+ * the stores' own reports. The data is never persisted: each leader starts with the regions of the
+ * log. Callers pass the time in nanoseconds of one monotonic clock. Not thread-safe; the
+ * {@link RegistryHost} uses it under its lock.
  */
 public final class HeartbeatTracker {
-  /**
-   * Last report of a store.
-   *
-   * @param workingNanos time of its last report without a stalled disk, or of its first report
-   */
-  private record StoreReport(
-      long lastReceivedNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held) {}
-
-  /** A replica on a store. The id is 0 if the store did not report it. */
-  private record Held(long replica, long sinceNanos) {}
 
   /**
    * A replica that is not a member of its region.
@@ -81,11 +70,9 @@ public final class HeartbeatTracker {
   private final long timeoutNanos;
   private final TreeMap<Bytes, RegionInfo> byStart = new TreeMap<>();
   private final Map<RegionId, RegionInfo> byId = new HashMap<>();
-  private final Map<StoreId, StoreReport> stores = new HashMap<>();
+  private final StoreReports stores;
   private final ReplicaChecks checks = new ReplicaChecks();
   private final PendingRegionUpdates waiting = new PendingRegionUpdates();
-  /** Replicas of each store whose data differs from their leaders', as last reported. */
-  private final Map<StoreId, Map<RegionId, Long>> corruptReplicas = new HashMap<>();
   /**
    * Time of the last report by the region's leader; absent after it reported the loss of its
    * leadership.
@@ -93,9 +80,6 @@ public final class HeartbeatTracker {
   private final Map<RegionId, Long> leaderReportedAt = new HashMap<>();
   /** Regions that were merged into others, as those reported. Region ids are never reused. */
   private final Set<RegionId> ended = new HashSet<>();
-
-  private final Map<StoreId, List<BootstrapRegion>> foundingByStore = new HashMap<>();
-  private List<BootstrapRegion> founding = List.of();
 
   /**
    * @param image initial cluster state
@@ -107,7 +91,13 @@ public final class HeartbeatTracker {
   public HeartbeatTracker(ClusterImage image, long nowNanos, long timeoutNanos) {
     this.openedNanos = nowNanos;
     this.timeoutNanos = timeoutNanos;
+    this.stores = new StoreReports(nowNanos);
     absorb(image);
+  }
+
+  /** Returns the stores' reports of the same term. */
+  public StoreReports stores() {
+    return stores;
   }
 
   /**
@@ -255,57 +245,13 @@ public final class HeartbeatTracker {
   }
 
   /**
-   * Records a store's heartbeat.
-   *
-   * @param held regions with a replica on the store, with the replica ids (0: unknown); all of them
-   *     if {@code full}, otherwise additional ones
-   */
-  public void hear(
-      StoreId store, StoreStats stats, Map<RegionId, Long> held, boolean full, long nowNanos) {
-    StoreReport known = stores.get(store);
-    Map<RegionId, Held> before = known == null ? Map.of() : known.held();
-    Map<RegionId, Held> all = full ? new HashMap<>() : new HashMap<>(before);
-    stats.getTombstonesList().forEach(region -> all.remove(new RegionId(region)));
-    held.forEach((region, replica) -> {
-      Held same = before.get(region);
-      boolean sameReplica = same != null && (replica == 0 || same.replica() == replica);
-      all.put(region, sameReplica ? same : new Held(replica, nowNanos));
-    });
-    long working = known != null && stats.getDiskStalled() ? known.workingNanos() : nowNanos;
-    stores.put(store, new StoreReport(nowNanos, working, stats, all));
-  }
-
-  /** Replaces the list of damaged replicas of the store, by region. */
-  public void hearDamaged(StoreId store, Map<RegionId, Long> replicas) {
-    if (replicas.isEmpty()) {
-      corruptReplicas.remove(store);
-    } else {
-      corruptReplicas.put(store, Map.copyOf(replicas));
-    }
-  }
-
-  /** Returns the ids of all damaged replicas, by region. */
-  public Map<RegionId, Set<Long>> damaged() {
-    Map<RegionId, Set<Long>> all = new HashMap<>();
-    corruptReplicas
-        .values()
-        .forEach(replicas -> replicas.forEach((region, replica) ->
-            all.computeIfAbsent(region, any -> new HashSet<>()).add(replica)));
-    return all;
-  }
-
-  /**
    * Returns replicas that the store has held for a while although they are not members of their
    * region. Either the region's leader reported a descriptor without them, or the region was
    * merged. Replicas with an unknown id and regions without a reported leader are omitted.
    */
   public List<Stale> stale(StoreId store, long ageNanos, int max, long nowNanos) {
-    StoreReport reported = stores.get(store);
     List<Stale> stale = new ArrayList<>();
-    if (reported == null) {
-      return stale;
-    }
-    reported.held().forEach((id, held) -> {
+    stores.held(store).forEach((id, held) -> {
       RegionInfo region = byId.get(id);
       if (stale.size() < max
           && region == null
@@ -327,33 +273,21 @@ public final class HeartbeatTracker {
     return stale;
   }
 
-  /** Returns the greatest id of a region or replica on any store. */
-  public long highestHeld() {
-    long highest = 0;
-    for (StoreReport store : stores.values()) {
-      for (Map.Entry<RegionId, Held> held : store.held().entrySet()) {
-        highest =
-            Math.max(highest, Math.max(held.getKey().value(), held.getValue().replica()));
-      }
-    }
-    return highest;
-  }
-
   /**
    * Returns regions that stores hold and no leader has reported. A split may have created them, or
    * only lost stores have applied their merge.
    */
   public Map<StoreId, List<RegionId>> unlisted(int max) {
     Map<StoreId, List<RegionId>> unlisted = new HashMap<>();
-    stores.forEach((store, reported) -> {
-      List<RegionId> some = reported.held().keySet().stream()
+    for (StoreId store : stores.ids()) {
+      List<RegionId> some = stores.held(store).keySet().stream()
           .filter(region -> !byId.containsKey(region))
           .limit(max)
           .toList();
       if (!some.isEmpty()) {
         unlisted.put(store, some);
       }
-    });
+    }
     return unlisted;
   }
 
@@ -365,53 +299,6 @@ public final class HeartbeatTracker {
   /** Returns why this descriptor is outdated; empty if it is the newest known one. */
   public Optional<String> refusal(RegionDescriptor region) {
     return StaleRegionCheck.refusal(region, overlapping(region));
-  }
-
-  /**
-   * Returns first regions with a peer on this store that the store has not reported as created.
-   *
-   * @param max maximum number of regions
-   */
-  public List<BootstrapRegion> missing(ClusterImage image, StoreId store, int max) {
-    StoreReport reported = stores.get(store);
-    Set<RegionId> held = reported == null ? Set.of() : reported.held().keySet();
-    return foundedOn(image, store).stream()
-        .filter(region -> !held.contains(region.descriptor().id()))
-        .filter(region -> stillPeer(image, region, store))
-        .limit(max)
-        .toList();
-  }
-
-  /** Without the index, every heartbeat would scan the first regions of all stores. */
-  private List<BootstrapRegion> foundedOn(ClusterImage image, StoreId store) {
-    if (!image.founding().equals(founding)) {
-      founding = image.founding();
-      foundingByStore.clear();
-      for (BootstrapRegion region : founding) {
-        for (Peer peer : region.descriptor().peers()) {
-          foundingByStore
-              .computeIfAbsent(peer.store(), any -> new ArrayList<>())
-              .add(region);
-        }
-      }
-    }
-    return foundingByStore.getOrDefault(store, List.of());
-  }
-
-  /**
-   * Returns whether the original replica is still a member. A replica that was moved away must not
-   * be created again.
-   */
-  private static boolean stillPeer(ClusterImage image, BootstrapRegion founding, StoreId store) {
-    RegionDescriptor now = image.regions().get(founding.descriptor().id());
-    return now != null
-        && founding
-            .descriptor()
-            .peerOn(store)
-            .filter(first -> now.peerOn(store)
-                .filter(peer -> peer.replica() == first.replica())
-                .isPresent())
-            .isPresent();
   }
 
   public Optional<RegionInfo> region(RegionId id) {
@@ -444,44 +331,13 @@ public final class HeartbeatTracker {
     return byId.size();
   }
 
-  public Optional<StoreStats> stats(StoreId store) {
-    return Optional.ofNullable(stores.get(store)).map(StoreReport::stats);
-  }
-
   /** Returns the start of the leader's term. */
   public long openedNanos() {
     return openedNanos;
   }
 
-  public boolean wasHeard(StoreId store) {
-    return stores.containsKey(store);
-  }
-
-  /** Returns the time since the store's last heartbeat, or since the start of the leader's term. */
-  public Duration silence(StoreId store, long nowNanos) {
-    StoreReport reported = stores.get(store);
-    return Duration.ofNanos(
-        nowNanos - (reported == null ? openedNanos : reported.lastReceivedNanos()));
-  }
-
-  /** Like {@link #silence}, but heartbeats with a stalled disk do not count. */
-  Duration outage(StoreId store, long nowNanos) {
-    StoreReport reported = stores.get(store);
-    return Duration.ofNanos(nowNanos - (reported == null ? openedNanos : reported.workingNanos()));
-  }
-
   ReplicaChecks checks() {
     return checks;
-  }
-
-  /** Returns the stores that are in service and sent a heartbeat recently, ordered by id. */
-  public List<StoreId> alive(ClusterImage image, LivenessLimits limits, long nowNanos) {
-    return image.stores().values().stream()
-        .filter(store -> wasHeard(store.id()))
-        .filter(store ->
-            limits.judge(store.state(), silence(store.id(), nowNanos)) == StoreDescriptor.State.UP)
-        .map(StoreDescriptor::id)
-        .toList();
   }
 
   private List<RegionDescriptor> overlapping(RegionDescriptor region) {
@@ -509,5 +365,60 @@ public final class HeartbeatTracker {
     }
     byId.put(region.descriptor().id(), region);
     byStart.put(region.descriptor().range().start(), region);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public void hear(
+      StoreId store, StoreStats stats, Map<RegionId, Long> held, boolean full, long nowNanos) {
+    stores.record(store, stats, held, full, nowNanos);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public void hearDamaged(StoreId store, Map<RegionId, Long> replicas) {
+    stores.recordCorrupt(store, replicas);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public Map<RegionId, Set<Long>> damaged() {
+    return stores.corrupt();
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public long highestHeld() {
+    return stores.highestHeld();
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public List<BootstrapRegion> missing(ClusterImage image, StoreId store, int max) {
+    return stores.missing(image, store, max);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public Optional<StoreStats> stats(StoreId store) {
+    return stores.stats(store);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public boolean wasHeard(StoreId store) {
+    return stores.hasReported(store);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public Duration silence(StoreId store, long nowNanos) {
+    return stores.silence(store, nowNanos);
+  }
+
+  /** @deprecated use {@link #stores} */
+  @Deprecated
+  public List<StoreId> alive(ClusterImage image, LivenessLimits limits, long nowNanos) {
+    return stores.alive(image, limits, nowNanos);
   }
 }

@@ -18,6 +18,7 @@ final class LowDisks {
     Map<Long, Long> rooms = new HashMap<>();
     for (StoreId store : alive) {
       heartbeats
+          .stores()
           .stats(store)
           .map(stats -> DeletionRoom.of(stats.getAvailableBytes(), stats.getReserveBytes()))
           .filter(room -> room < DeletionRoom.AMPLE)

@@ -115,6 +115,6 @@ public final class NamespaceUsage {
   }
 
   private NamespaceReport report(StoreId store) {
-    return tracker.stats(store).orElse(StoreStats.getDefaultInstance()).getNamespaces();
+    return tracker.stores().stats(store).orElse(StoreStats.getDefaultInstance()).getNamespaces();
   }
 }

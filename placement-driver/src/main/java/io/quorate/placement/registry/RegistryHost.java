@@ -167,8 +167,10 @@ public final class RegistryHost {
     }
     StoreId store = new StoreId(request.getEnvelope().getFromStore());
     long now = nanoTime.getAsLong();
-    heartbeatTracker.hear(store, request.getStore(), held(request), request.getFull(), now);
-    heartbeatTracker.hearDamaged(store, corruptReplicas(request));
+    heartbeatTracker
+        .stores()
+        .record(store, request.getStore(), held(request), request.getFull(), now);
+    heartbeatTracker.stores().recordCorrupt(store, corruptReplicas(request));
     heartbeatTracker.lost(store, request.getLostRegionsList());
     metrics.storeBeat();
     List<PlacementCommand> orders = new ArrayList<>();
@@ -278,8 +280,9 @@ public final class RegistryHost {
       health(heartbeatTracker).fullStores().forEach(full -> response.addFullStores(full.value()));
       response.putAllDeletionRoom(LowDisks.deletionRoom(heartbeatTracker, alive()));
     }
-    if (heartbeatTracker != null && heartbeatTracker.wasHeard(store)) {
-      for (BootstrapRegion missing : heartbeatTracker.missing(now, store, limits.ordersMax())) {
+    if (heartbeatTracker != null && heartbeatTracker.stores().hasReported(store)) {
+      for (BootstrapRegion missing :
+          heartbeatTracker.stores().missing(now, store, limits.ordersMax())) {
         response.addOrders(PlacementCommand.newBuilder()
             .setCreate(PlacementCommand.CreateRegion.newBuilder()
                 .setRegion(Wire.region(missing.descriptor()))
@@ -330,12 +333,12 @@ public final class RegistryHost {
     long now = nanoTime.getAsLong();
     ClusterLiveness health = health(open);
     List<ClusterInfo.StoreInfo> stores = image.get().stores().values().stream()
-        .map(store ->
-            new ClusterInfo.StoreInfo(store, health.liveness(store.id()), open.stats(store.id())))
+        .map(store -> new ClusterInfo.StoreInfo(
+            store, health.liveness(store.id()), open.stores().stats(store.id())))
         .toList();
 
     return Optional.of(
-        new ClusterInfo(stores, open.regions(), open.damaged(), open.openedNanos(), now));
+        new ClusterInfo(stores, open.regions(), open.stores().corrupt(), open.openedNanos(), now));
   }
 
   /**
@@ -445,7 +448,7 @@ public final class RegistryHost {
   public synchronized List<StoreId> alive() {
     return heartbeatTracker == null
         ? List.of()
-        : heartbeatTracker.alive(image.get(), limits.liveness(), nanoTime.getAsLong());
+        : heartbeatTracker.stores().alive(image.get(), limits.liveness(), nanoTime.getAsLong());
   }
 
   /**
@@ -471,7 +474,7 @@ public final class RegistryHost {
     }
     long now = nanoTime.getAsLong();
     for (StoreDescriptor store : image.get().stores().values()) {
-      Duration silence = open.silence(store.id(), now);
+      Duration silence = open.stores().silence(store.id(), now);
       StoreDescriptor.State state = limits.liveness().judge(store.state(), silence);
       StoreDescriptor.State before = liveness.put(store.id(), state);
       if (before != null && before != state) {

@@ -38,12 +38,14 @@ class StaleReplicaTest {
   }
 
   private void holds(Map<RegionId, Long> held, boolean full, long at, Long... tombstones) {
-    heartbeatTracker.hear(
-        THREE,
-        StoreStats.newBuilder().addAllTombstones(List.of(tombstones)).build(),
-        held,
-        full,
-        at);
+    heartbeatTracker
+        .stores()
+        .record(
+            THREE,
+            StoreStats.newBuilder().addAllTombstones(List.of(tombstones)).build(),
+            held,
+            full,
+            at);
   }
 
   private List<HeartbeatTracker.Stale> stale(long at) {

@@ -10,7 +10,6 @@ import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.RestoreCluster;
 import io.quorate.placement.recovery.RebuildPlan;
 import io.quorate.placement.registry.ClusterInfo;
-import io.quorate.placement.registry.HeartbeatTracker;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.proto.Envelope;
@@ -155,7 +154,7 @@ public final class RebuildHost {
         clusterId,
         stores.values(),
         regions,
-        registry.read(HeartbeatTracker::highestHeld).orElse(0L),
+        registry.read(tracker -> tracker.stores().highestHeld()).orElse(0L),
         stats.stream().mapToLong(StoreStats::getHighestRevision).max().orElse(0),
         stats.stream().mapToLong(store -> store.getHistory().getSettled()).max().orElse(0))));
   }
