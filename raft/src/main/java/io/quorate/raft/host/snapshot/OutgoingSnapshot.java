@@ -16,14 +16,12 @@ import io.quorate.raft.storage.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot that is offered to other replicas. The state is pinned when a replica needs it, and
- * the files are written at the first download. {@link RangeSnapshotTransfer} owns it and guards the
- * fields that are not private.
+ * the files are written at the first download. Thread-safe.
  */
 final class OutgoingSnapshot {
   private final GroupId group;
@@ -44,12 +42,6 @@ final class OutgoingSnapshot {
   private boolean released;
 
   private volatile boolean failed;
-  int users;
-  boolean fetched;
-  boolean written;
-  boolean evicted;
-  boolean outdated;
-  long lastUsedNanos;
 
   OutgoingSnapshot(
       GroupId group,
@@ -156,13 +148,5 @@ final class OutgoingSnapshot {
     closed = true;
     release();
     Directories.delete(directory);
-  }
-
-  static long bytes(SnapshotFiles files) {
-    return sizes(files).stream().mapToLong(Long::longValue).sum();
-  }
-
-  private static List<Long> sizes(SnapshotFiles files) {
-    return files.getFilesList().stream().map(SnapshotFile::getBytes).toList();
   }
 }

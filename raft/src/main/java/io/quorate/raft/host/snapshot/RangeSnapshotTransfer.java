@@ -74,7 +74,26 @@ public final class RangeSnapshotTransfer {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Map<GroupId, OutgoingSnapshot> offers = new HashMap<>();
+  private final Map<GroupId, Offer> offers = new HashMap<>();
+
+  /** How the snapshot of a group is used. The lock guards the mutable fields. */
+  private static final class Offer {
+    private final OutgoingSnapshot snapshot;
+    private int downloads;
+    private boolean fetched;
+    private boolean written;
+    private boolean evicted;
+    private boolean outdated;
+    private long lastUsedNanos = System.nanoTime();
+
+    Offer(OutgoingSnapshot snapshot) {
+      this.snapshot = snapshot;
+    }
+
+    void close() {
+      snapshot.close();
+    }
+  }
 
   public RangeSnapshotTransfer(
       long store,
@@ -126,18 +145,18 @@ public final class RangeSnapshotTransfer {
       SnapshotMetadata newest,
       Function<RangeSnapshots.Pinned, SnapshotMetadata> asOf,
       long firstIndex) {
-    OutgoingSnapshot useless = null;
+    Offer useless = null;
     lock.lock();
     try {
-      OutgoingSnapshot kept = offers.get(group);
+      Offer kept = offers.get(group);
       // The receiver continues with the entry after the snapshot. For this, jraft needs the term at
       // the snapshot's index.
-      boolean reaches =
-          kept != null && (kept.index() >= firstIndex || kept.index() == newest.index());
-      boolean suffices = kept == null || kept.suffices(ranges);
+      boolean reaches = kept != null
+          && (kept.snapshot.index() >= firstIndex || kept.snapshot.index() == newest.index());
+      boolean suffices = kept == null || kept.snapshot.suffices(ranges);
       if (kept != null
-          && kept.users == 0
-          && (!reaches || !suffices || kept.failed() || kept.evicted || kept.outdated)) {
+          && kept.downloads == 0
+          && (!reaches || !suffices || kept.snapshot.failed() || kept.evicted || kept.outdated)) {
         offers.remove(group);
         useless = kept;
         kept = null;
@@ -149,7 +168,7 @@ public final class RangeSnapshotTransfer {
       if (kept == null) {
         kept = pin(group, ranges, peers, asOf);
       }
-      return RangeReader.offered(kept.meta(), uri(kept.number()));
+      return RangeReader.offered(kept.snapshot.meta(), uri(kept.snapshot.number()));
     } catch (RuntimeException e) {
       LOG.error("creating a snapshot failed: group={} cause={}", group, e.getMessage(), e);
     } finally {
@@ -167,7 +186,7 @@ public final class RangeSnapshotTransfer {
   }
 
   @GuardedBy("lock")
-  private OutgoingSnapshot pin(
+  private Offer pin(
       GroupId group,
       RangeSnapshots ranges,
       PeerIds peers,
@@ -183,10 +202,10 @@ public final class RangeSnapshotTransfer {
           peers,
           pinned,
           directory.resolve("out").resolve(group + "-" + number));
-      snapshot.lastUsedNanos = System.nanoTime();
-      offers.put(group, snapshot);
+      Offer offer = new Offer(snapshot);
+      offers.put(group, offer);
       offered = true;
-      return snapshot;
+      return offer;
     } finally {
       if (!offered) {
         pinned.close();
@@ -207,7 +226,7 @@ public final class RangeSnapshotTransfer {
     try {
       return Optional.ofNullable(offers.get(group))
           .filter(offer -> offer.fetched)
-          .map(OutgoingSnapshot::index);
+          .map(offer -> offer.snapshot.index());
     } finally {
       lock.unlock();
     }
@@ -216,24 +235,24 @@ public final class RangeSnapshotTransfer {
   /** Closes offers that were not used for some time. Blocks on disk I/O. */
   public void expire() {
     long now = System.nanoTime();
-    List<OutgoingSnapshot> over = new ArrayList<>();
+    List<Offer> over = new ArrayList<>();
     lock.lock();
     try {
       offers.values().removeIf(offer -> {
         boolean idle =
-            offer.users == 0 && now - offer.lastUsedNanos > config.keep().toNanos();
+            offer.downloads == 0 && now - offer.lastUsedNanos > config.keep().toNanos();
         return idle && over.add(offer);
       });
     } finally {
       lock.unlock();
     }
     // Delete files without the lock, which the replicators of other groups need.
-    over.forEach(OutgoingSnapshot::close);
+    over.forEach(Offer::close);
   }
 
   /** Removes the offer of a stopped group. */
   public void withdraw(GroupId group) {
-    OutgoingSnapshot offer;
+    Offer offer;
     lock.lock();
     try {
       offer = offers.remove(group);
@@ -249,7 +268,7 @@ public final class RangeSnapshotTransfer {
 
   /** Handles another store's download on a thread that may block. */
   public void serve(SnapshotFetch request, SnapshotOutput out) {
-    OutgoingSnapshot offer = begin(request);
+    Offer offer = begin(request);
     if (offer == null) {
       out.refuse("snapshot " + request.getNumber() + " of group " + request.getGroupId()
           + " is no longer available; request a new one");
@@ -267,19 +286,19 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private @Nullable OutgoingSnapshot begin(SnapshotFetch request) {
+  private @Nullable Offer begin(SnapshotFetch request) {
     lock.lock();
     try {
-      OutgoingSnapshot offer = offers.get(new GroupId(request.getGroupId()));
-      if (offer == null || offer.evicted || offer.number() != request.getNumber()) {
+      Offer offer = offers.get(new GroupId(request.getGroupId()));
+      if (offer == null || offer.evicted || offer.snapshot.number() != request.getNumber()) {
         return null;
       }
-      if (!offer.hasMemberOn(request.getEnvelope().getFromStore())) {
+      if (!offer.snapshot.hasMemberOn(request.getEnvelope().getFromStore())) {
         // The receiver would refuse it, but only after the writing of its files has begun.
         offer.outdated = true;
         return null;
       }
-      offer.users++;
+      offer.downloads++;
       offer.fetched = true;
       return offer;
     } finally {
@@ -287,25 +306,25 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private void end(OutgoingSnapshot offer) {
+  private void end(Offer offer) {
     lock.lock();
     try {
-      offer.users--;
+      offer.downloads--;
       offer.lastUsedNanos = System.nanoTime();
     } finally {
       lock.unlock();
     }
   }
 
-  private void sendOrReportFailure(OutgoingSnapshot offer, SnapshotOutput out) {
+  private void sendOrReportFailure(Offer offer, SnapshotOutput out) {
     long startedAt = System.nanoTime();
     try {
-      makeRoom(offer).forEach(OutgoingSnapshot::close);
-      long bytes = send(offer, out);
+      makeRoom(offer).forEach(Offer::close);
+      long bytes = send(offer.snapshot, out);
       LOG.info(
           "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
-          offer.group(),
-          offer.index(),
+          offer.snapshot.group(),
+          offer.snapshot.index(),
           bytes,
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
     } catch (InterruptedException e) {
@@ -314,8 +333,8 @@ public final class RangeSnapshotTransfer {
     } catch (Exception e) {
       LOG.warn(
           "sending a snapshot failed: group={} index={} cause={}",
-          offer.group(),
-          offer.index(),
+          offer.snapshot.group(),
+          offer.snapshot.index(),
           e.toString());
       out.refuse("sending the snapshot failed: " + e.getMessage());
     } finally {
@@ -328,15 +347,15 @@ public final class RangeSnapshotTransfer {
    * Returns the least recently used offers whose files must be deleted. They keep holding their
    * logs until they expire.
    */
-  private List<OutgoingSnapshot> makeRoom(OutgoingSnapshot next) {
+  private List<Offer> makeRoom(Offer next) {
     lock.lock();
     try {
       next.written = true;
-      List<OutgoingSnapshot> written = offers.values().stream()
+      List<Offer> written = offers.values().stream()
           .filter(offer -> offer.written && !offer.evicted)
           .toList();
-      List<OutgoingSnapshot> evicted = written.stream()
-          .filter(offer -> offer.users == 0)
+      List<Offer> evicted = written.stream()
+          .filter(offer -> offer.downloads == 0)
           .sorted(Comparator.comparingLong(offer -> offer.lastUsedNanos - next.lastUsedNanos))
           .limit(Math.max(0, written.size() - WRITTEN_PER_SENDING * config.maxSending()))
           .toList();
@@ -347,20 +366,20 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private long send(OutgoingSnapshot offer, SnapshotOutput out) throws Exception {
+  private long send(OutgoingSnapshot snapshot, SnapshotOutput out) throws Exception {
     out.send(SnapshotPiece.newBuilder()
         .setHead(SnapshotHead.newBuilder()
-            .setMeta(offer.meta().toByteString())
-            .setDescription(offer.description()))
+            .setMeta(snapshot.meta().toByteString())
+            .setDescription(snapshot.description()))
         .build());
-    SnapshotFiles files = offer.files();
+    SnapshotFiles files = snapshot.files();
     out.send(SnapshotPiece.newBuilder().setFiles(files).build());
     byte[] buffer = new byte[config.pieceBytes()];
     for (SnapshotFile file : files.getFilesList()) {
-      send(offer.directory().resolve(file.getName()), buffer, out);
+      send(snapshot.directory().resolve(file.getName()), buffer, out);
     }
     out.end();
-    return OutgoingSnapshot.bytes(files);
+    return files.getFilesList().stream().mapToLong(SnapshotFile::getBytes).sum();
   }
 
   private void send(Path file, byte[] buffer, SnapshotOutput out)
@@ -432,7 +451,7 @@ public final class RangeSnapshotTransfer {
   public void close() {
     lock.lock();
     try {
-      offers.values().forEach(OutgoingSnapshot::close);
+      offers.values().forEach(Offer::close);
       offers.clear();
     } finally {
       lock.unlock();
