@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Progress of one watcher. A lagging watcher reads changes from disk. A live one receives applied
  * changes in its queue. If the queue exceeds its limit, it is dropped and the watcher lags again.
- * Guarded by the monitor of its {@link WatchState}, except for members marked as thread-safe.
+ * Guarded by the monitor of its {@link WatchHub}, except for members marked as thread-safe.
  */
 final class Cursor {
   /** Source of the next events. */
@@ -32,7 +32,7 @@ final class Cursor {
   /** Whether the watcher waits to be served by its connection. Thread-safe. */
   final AtomicBoolean scheduled = new AtomicBoolean();
 
-  private volatile @Nullable WatcherService service;
+  private volatile @Nullable WatchHub hub;
   private volatile Runnable wantResolved = () -> {};
 
   private State state = State.LAGGING;
@@ -65,15 +65,15 @@ final class Cursor {
     return connection;
   }
 
-  /** Returns the service that admitted the watcher; null before. Thread-safe. */
+  /** Returns the hub that admitted the watcher; null before. Thread-safe. */
   @Nullable
-  WatcherService service() {
-    return service;
+  WatchHub hub() {
+    return hub;
   }
 
-  void attach(WatcherService opened, Runnable newWantResolved) {
+  void attach(WatchHub opened, Runnable newWantResolved) {
     wantResolved = newWantResolved;
-    service = opened;
+    hub = opened;
   }
 
   /** Requests a newer resolved revision of the region. Thread-safe. */

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /**
  * The newest applied batches of a region, kept while a watcher catches up. Changes that were
  * applied during its last slice come from here. Otherwise it might never reach the end. Guarded by
- * the monitor of its {@link WatchState}.
+ * the monitor of its {@link WatchHub}.
  */
 final class Tail {
   private record Batch(long index, List<Event> events, long bytes) {}

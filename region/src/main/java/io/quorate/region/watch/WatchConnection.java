@@ -122,24 +122,24 @@ public final class WatchConnection {
     if (cursor == null) {
       return;
     }
-    WatcherService service = cursor.service();
-    if (service == null) {
+    WatchHub hub = cursor.hub();
+    if (hub == null) {
       // The region has not admitted the watch yet. If it does so later, entered() finds the watch
       // cancelled.
       if (remove(cursor)) {
         sendFinal(WatchResponse.newBuilder().setWatchId(id).setCancelled(true).build());
       }
     } else {
-      service.cancel(cursor);
+      hub.cancel(cursor);
     }
   }
 
   /** Requests a resolved revision for a watch. */
   public void progress(long id) {
     Cursor cursor = cursors.get(id);
-    WatcherService service = cursor == null ? null : cursor.service();
-    if (cursor != null && service != null) {
-      service.requestResolvedRevision(cursor);
+    WatchHub hub = cursor == null ? null : cursor.hub();
+    if (cursor != null && hub != null) {
+      hub.requestResolvedRevision(cursor);
     }
   }
 
@@ -153,9 +153,9 @@ public final class WatchConnection {
 
   private void leave(Cursor cursor) {
     remove(cursor);
-    WatcherService service = cursor.service();
-    if (service != null) {
-      service.drop(cursor);
+    WatchHub hub = cursor.hub();
+    if (hub != null) {
+      hub.drop(cursor);
     }
   }
 
@@ -256,18 +256,18 @@ public final class WatchConnection {
   }
 
   private void serve(Cursor cursor) {
-    WatcherService service = cursor.service();
-    if (service == null) {
+    WatchHub hub = cursor.hub();
+    if (hub == null) {
       return;
     }
     try {
-      if (service.serve(cursor, sink) && cursor.scheduled.compareAndSet(false, true)) {
+      if (hub.serve(cursor, sink) && cursor.scheduled.compareAndSet(false, true)) {
         scheduled.add(cursor);
       }
     } catch (RuntimeException e) {
       // Catch all exceptions: the failure of one region must not end the watches of others.
       LOG.error("watch failed: range={}", cursor.spec().range(), e);
-      service.broken(cursor, e);
+      hub.broken(cursor, e);
     }
   }
 }

@@ -1,33 +1,71 @@
 package io.quorate.region.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.quorate.failure.CorruptDataException;
+import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
+import io.quorate.proto.WatchResponse;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.order.ResolvedRevision;
 import io.quorate.region.storage.AppliedRestore;
+import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.PreviousVersions;
 import io.quorate.region.storage.RegionStore;
+import io.quorate.region.transaction.LockTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the applied changes and resolved revisions of one replica to its watchers. Owned by the
- * region's state machine. Thread-safe.
+ * Passes the applied changes and resolved revisions of one replica to its watchers, and sends each
+ * watcher its next events, from its queue or from disk. Owned by the region's state machine.
+ * Thread-safe: the monitor is never held during disk I/O or encoding.
+ *
+ * <p>No event is lost between disk and queue. A watcher that catches up reads the state after a
+ * write, whose number was recorded under the lock. It becomes live under the lock, and only if
+ * nothing was applied after this write or the tail contains all of it. Revisions cannot decide
+ * this: a transaction over several regions may be applied later and still have a smaller revision.
+ *
+ * <p>No watcher passes {@link #bound}, where locks hold back events. Later events stay in the
+ * queues in revision order, until {@link #unlocked} releases them. A lock leaves the region's table
+ * only after the writes of its transaction were passed to the hub. Locks and epoch are those of the
+ * last notification: a split removes locks from the region before the watchers of both parts are
+ * notified.
  */
 public final class WatchHub {
+  /** Maximum size of a response with previous values, in slices. */
+  private static final int RESPONSE_SLICES = 8;
 
   private final RegionStore store;
-
+  private final WatchLimits limits;
+  private final WatchMeters meters;
   private final CatchUp catchUp;
-  private final WatchState state;
-  private final WatcherService service;
+  private final Consumer<String> onBroken;
 
-  // The monitor of the state guards the fields below.
+  /** Guarded by the monitor, except for {@link WatcherSet#needsResolvedRevision}. */
+  private final WatcherSet watchers;
+
+  @GuardedBy("this")
+  private final Tail tail;
+
+  /** Reused for each change, under the monitor. */
   private final List<Cursor> matched = new ArrayList<>();
 
+  @GuardedBy("this")
+  private RegionStore.Shape epochState;
+
+  /** Number of the last write that was reported. */
+  @GuardedBy("this")
+  private long writes;
+
+  @GuardedBy("this")
+  private long lastRevision;
+
   /** A resolved revision that depends on a command which is not reported as applied yet. */
+  @GuardedBy("this")
   private @Nullable ResolvedRevision awaitingApply;
 
   WatchHub(
@@ -37,26 +75,24 @@ public final class WatchHub {
       ScanCache scans,
       Consumer<String> onBroken) {
     this.store = store;
-
+    this.limits = limits;
+    this.meters = meters;
+    this.onBroken = onBroken;
     this.catchUp = new CatchUp(store, limits, meters, scans);
-    this.state = new WatchState(store, limits, meters);
-    this.service = new WatcherService(store, state, limits, meters, catchUp, onBroken);
-  }
-
-  WatcherService service() {
-    return service;
+    this.tail = new Tail(limits.tailBytes());
+    this.watchers = new WatcherSet(meters, tail);
+    this.epochState = store.epochState();
+    this.lastRevision = store.lastRevision();
   }
 
   /** Returns whether this replica has watchers. */
-  public boolean isWatched() {
-    synchronized (state) {
-      return !state.watchers.isEmpty();
-    }
+  public synchronized boolean isWatched() {
+    return !watchers.isEmpty();
   }
 
   /** Returns whether a watcher waits for a resolved revision. */
   public boolean needsResolvedRevision() {
-    return state.watchers.needsResolvedRevision();
+    return watchers.needsResolvedRevision();
   }
 
   /** @deprecated use {@link #needsResolvedRevision} */
@@ -83,38 +119,37 @@ public final class WatchHub {
    * @param unlisted ranges with changes that are not among the mutations. Their watchers continue
    *     from disk
    */
-  public void applied(
+  public synchronized void applied(
       long lastAppliedRevision,
       List<Mutation> mutations,
       List<KeyRange> unlisted,
       PreviousVersions previous) {
-    synchronized (state) {
-      state.writes++;
-      for (KeyRange range : unlisted) {
-        state.watchers.lag(range, cursor -> Math.min(state.lastRevision, state.bound(cursor)));
-        state.tail.skip(state.writes);
-      }
-      state.epochState = store.epochState();
-      boolean advances = lastAppliedRevision > state.lastRevision;
-      state.lastRevision = lastAppliedRevision;
-      if (!state.watchers.isEmpty()) {
-        deliver(mutations, previous);
-      }
-      if (advances) {
-        // Only a lock can still commit below this revision, and each watcher stops before its
-        // locks.
-        state.watchers.resolved(lastAppliedRevision);
-      }
-      ResolvedRevision resolved = awaitingApply;
-      if (resolved != null && resolved.lastRevision() <= state.lastRevision) {
-        awaitingApply = null;
-        publishResolvedRevision(resolved);
-      }
+    writes++;
+    for (KeyRange range : unlisted) {
+      watchers.lag(range, this::deliverableUpTo);
+      tail.skip(writes);
+    }
+    epochState = store.epochState();
+    boolean advances = lastAppliedRevision > lastRevision;
+    lastRevision = lastAppliedRevision;
+    if (!watchers.isEmpty()) {
+      deliver(mutations, previous);
+    }
+    if (advances) {
+      // Only a lock can still commit below this revision, and each watcher stops before its
+      // locks.
+      watchers.resolved(lastAppliedRevision);
+    }
+    ResolvedRevision resolved = awaitingApply;
+    if (resolved != null && resolved.lastRevision() <= lastRevision) {
+      awaitingApply = null;
+      publishResolvedRevision(resolved);
     }
   }
 
+  @GuardedBy("this")
   private void deliver(List<Mutation> mutations, PreviousVersions previous) {
-    List<Event> kept = state.tail.isKept() ? new ArrayList<>(mutations.size()) : null;
+    List<Event> kept = tail.isKept() ? new ArrayList<>(mutations.size()) : null;
     for (Mutation mutation : mutations) {
       Event event = null;
       if (kept != null) {
@@ -122,7 +157,7 @@ public final class WatchHub {
         kept.add(event);
       }
       matched.clear();
-      state.watchers.find(mutation.key(), matched::add);
+      watchers.find(mutation.key(), matched::add);
       for (Cursor cursor : matched) {
         if (cursor.isLive()
             && cursor.last() == null
@@ -130,14 +165,40 @@ public final class WatchHub {
                 .spec()
                 .wants(mutation.version().modRevision(), !mutation.version().isLive())) {
           event = event == null ? Event.of(mutation, previous) : event;
-          state.offer(cursor, event);
+          offer(cursor, event);
         }
       }
     }
     matched.clear();
     if (kept != null && !kept.isEmpty()) {
-      state.tail.add(state.writes, kept);
+      tail.add(writes, kept);
     }
+  }
+
+  /**
+   * Returns the last revision that the watcher may receive. It is below every revision at which a
+   * lock in its range may still commit.
+   */
+  @GuardedBy("this")
+  private long bound(Cursor cursor) {
+    LockTable locks = epochState.locks();
+    return locks.lowestCommit() == Long.MAX_VALUE
+        ? Long.MAX_VALUE
+        : locks.lowestCommit(cursor.spec().range()) - 1;
+  }
+
+  private synchronized long deliverableUpTo(Cursor cursor) {
+    return Math.min(lastRevision, bound(cursor));
+  }
+
+  /** Queues an event for a live watcher, which lags if its queue overflows. */
+  private void offer(Cursor cursor, Event event) {
+    cursor.offer(event);
+    if (!cursor.isLive()) {
+      meters.overflowed();
+      watchers.countBehind(1);
+    }
+    cursor.connection().schedule(cursor);
   }
 
   /**
@@ -146,8 +207,8 @@ public final class WatchHub {
    */
   public void restored(AppliedRestore restore) {
     catchUp.restored(restore);
-    synchronized (state) {
-      state.watchers.endAsCompacted(
+    synchronized (this) {
+      watchers.endAsCompacted(
           cursor -> restore.affects(cursor.spec().range()), restore.revision() + 1);
     }
   }
@@ -156,28 +217,24 @@ public final class WatchHub {
    * Called on the apply thread after locks were added or released. Watchers that waited for a lock
    * continue.
    */
-  public void unlocked() {
-    synchronized (state) {
-      state.watchers.unlocked();
-    }
+  public synchronized void unlocked() {
+    watchers.unlocked();
   }
 
   /** Receives a resolved revision of the region. */
-  public void resolved(ResolvedRevision resolvedRevision) {
-    synchronized (state) {
-      if (resolvedRevision.lastRevision() > state.lastRevision) {
-        // It depends on a command that is applied but not reported here yet.
-        awaitingApply =
-            awaitingApply == null ? resolvedRevision : awaitingApply.or(resolvedRevision);
-      } else {
-        publishResolvedRevision(resolvedRevision);
-      }
+  public synchronized void resolved(ResolvedRevision resolvedRevision) {
+    if (resolvedRevision.lastRevision() > lastRevision) {
+      // It depends on a command that is applied but not reported here yet.
+      awaitingApply = awaitingApply == null ? resolvedRevision : awaitingApply.or(resolvedRevision);
+    } else {
+      publishResolvedRevision(resolvedRevision);
     }
   }
 
+  @GuardedBy("this")
   private void publishResolvedRevision(ResolvedRevision resolvedRevision) {
-    if (resolvedRevision.epochVersion() == state.epochState.descriptor().epoch().version()) {
-      state.watchers.resolved(resolvedRevision.revision());
+    if (resolvedRevision.epochVersion() == epochState.descriptor().epoch().version()) {
+      watchers.resolved(resolvedRevision.revision());
     }
   }
 
@@ -185,12 +242,10 @@ public final class WatchHub {
    * Called on the apply thread after the range has changed. Ends the watches whose range is not
    * completely in the region any more.
    */
-  public void reshaped(RegionError where) {
-    synchronized (state) {
-      state.epochState = store.epochState();
-      KeyRange range = state.epochState.descriptor().range();
-      state.watchers.end(cursor -> !range.contains(cursor.spec().range()), where);
-    }
+  public synchronized void reshaped(RegionError where) {
+    epochState = store.epochState();
+    KeyRange range = epochState.descriptor().range();
+    watchers.end(cursor -> !range.contains(cursor.spec().range()), where);
   }
 
   /**
@@ -198,20 +253,268 @@ public final class WatchHub {
    *
    * @param all whether to end all watches, because the replica stops
    */
-  public void end(RegionError where, boolean all) {
-    synchronized (state) {
-      state.watchers.end(cursor -> all || !cursor.spec().anyReplica(), where);
-    }
+  public synchronized void end(RegionError where, boolean all) {
+    watchers.end(cursor -> all || !cursor.spec().anyReplica(), where);
   }
 
   /** Called on the apply thread after a snapshot has replaced the data. */
-  public void replaced(RegionError where) {
-    synchronized (state) {
-      state.epochState = store.epochState();
-      state.writes++;
-      state.lastRevision = store.lastRevision();
-      awaitingApply = null;
-      state.watchers.end(cursor -> true, where);
+  public synchronized void replaced(RegionError where) {
+    epochState = store.epochState();
+    writes++;
+    lastRevision = store.lastRevision();
+    awaitingApply = null;
+    watchers.end(cursor -> true, where);
+  }
+
+  /**
+   * Adds a watcher. Called on the region's mailbox. Returns false if the region no longer contains
+   * its range.
+   */
+  synchronized boolean open(Cursor cursor) {
+    if (!store.descriptor().range().contains(cursor.spec().range())) {
+      return false;
+    }
+    watchers.add(cursor);
+    boolean hasAll = cursor.spec().start() > lastRevision;
+    if (hasAll && cursor.spec().resumed()) {
+      cursor.goLive();
+    } else {
+      // Even if there is nothing to read, the start must be checked against the compacted
+      // revision.
+      watchers.countBehind(1);
+    }
+    cursor.connection().schedule(cursor);
+    return true;
+  }
+
+  /** Cancels a watcher at the client's request. */
+  synchronized void cancel(Cursor cursor) {
+    cursor.end(WatchCancelResponses.cancelled(cursor.spec()));
+    cursor.connection().schedule(cursor);
+  }
+
+  /** Removes a watcher whose connection was closed, without a final response. */
+  synchronized void drop(Cursor cursor) {
+    cursor.end(WatchResponse.getDefaultInstance());
+    watchers.remove(cursor);
+  }
+
+  /** Requests a resolved revision for the watcher. */
+  void requestResolvedRevision(Cursor cursor) {
+    synchronized (this) {
+      if (!watchers.awaitResolvedRevision(cursor)) {
+        return;
+      }
+    }
+    cursor.wantResolved();
+  }
+
+  /**
+   * Sends the watcher's next slice to the sink. May block on disk I/O. Calls for the same cursor
+   * must not overlap.
+   *
+   * @return whether the watcher has more data to send immediately
+   */
+  boolean serve(Cursor cursor, WatchSink sink) {
+    CatchUp.Job job;
+    List<Event> taken = List.of();
+    WatchResponse.Builder out =
+        WatchResponse.newBuilder().setWatchId(cursor.spec().id());
+    synchronized (this) {
+      WatchResponse last = cursor.last();
+      if (last != null) {
+        watchers.remove(cursor);
+        cursor.connection().ended(cursor);
+        sink.send(last);
+        return false;
+      }
+      out.setCreated(cursor.markCreationReported());
+      if (cursor.isLive()) {
+        job = null;
+        long bound = bound(cursor);
+        taken = cursor.take(limits.sliceBytes(), bound);
+        cursor.describeProgress(out, taken, bound, lastRevision);
+      } else {
+        job = job(cursor);
+      }
+    }
+    if (job == null) {
+      encode(cursor, taken, out, (long) RESPONSE_SLICES * limits.sliceBytes());
+      if (out.getEventsCount() < taken.size()) {
+        lagAfter(cursor, taken.get(out.getEventsCount() - 1));
+        out.clearResolved().setFragment(true);
+      }
+      if (!taken.isEmpty() || out.getCreated() || out.getResolved() != 0) {
+        sink.send(out.build());
+      }
+      return needsServing(cursor);
+    }
+    return read(cursor, job, out, sink);
+  }
+
+  /**
+   * Makes a watcher continue from disk, where the size of previous values is known before a slice
+   * is taken.
+   */
+  private synchronized void lagAfter(Cursor cursor, Event sent) {
+    if (cursor.isLive() && cursor.last() == null) {
+      cursor.lag();
+      watchers.countBehind(1);
+    }
+    cursor.reached(sent.position());
+  }
+
+  private synchronized boolean needsServing(Cursor cursor) {
+    if (cursor.last() != null) {
+      return true;
+    }
+    long bound = bound(cursor);
+    boolean ready = cursor.isLive()
+        ? cursor.hasReady(bound)
+        : !cursor.waitsForLocks() || scope(cursor, bound) != CatchUp.Job.Scope.BEHIND_LOCK;
+    if (!ready && cursor.waitsForLocks()) {
+      watchers.awaitUnlock(cursor);
+    }
+    return ready;
+  }
+
+  /** Returns which changes a lagging watcher must read next. */
+  @GuardedBy("this")
+  private CatchUp.Job.Scope scope(Cursor cursor, long bound) {
+    if (bound >= lastRevision) {
+      return CatchUp.Job.Scope.ALL;
+    }
+    return cursor.sentUpTo().compareTo(ChangeRevision.endOf(bound)) < 0
+        ? CatchUp.Job.Scope.UP_TO_LOCK
+        : CatchUp.Job.Scope.BEHIND_LOCK;
+  }
+
+  @GuardedBy("this")
+  private CatchUp.Job job(Cursor cursor) {
+    long bound = bound(cursor);
+    CatchUp.Job.Scope scope = scope(cursor, bound);
+    cursor.beginReading();
+    tail.keepFrom(writes);
+    long upTo =
+        scope == CatchUp.Job.Scope.UP_TO_LOCK ? Math.min(lastRevision, bound) : lastRevision;
+    return new CatchUp.Job(cursor.sentUpTo(), upTo, writes, scope);
+  }
+
+  private boolean read(Cursor cursor, CatchUp.Job job, WatchResponse.Builder out, WatchSink sink) {
+    CatchUp.Slice slice = job.next() > job.upTo()
+        ? nothing(cursor, job)
+        : catchUp.read(cursor.spec(), job, compacted(cursor));
+    if (slice.result() == CatchUp.Result.READ) {
+      boolean held = job.scope() == CatchUp.Job.Scope.BEHIND_LOCK;
+      ChangeRevision sent = held ? job.after() : slice.reached();
+      out.setFragment(!sent.isEnd()).setResolved(sent.isEnd() ? sent.revision() : 0);
+      encode(cursor, held ? List.of() : slice.events(), out, Long.MAX_VALUE);
+      // Send this even without events: it shows the client that the watch makes progress.
+      sink.send(out.build());
+      if (!slice.complete()) {
+        sink.flush();
+      }
+    }
+
+    synchronized (this) {
+      if (slice.result() == CatchUp.Result.COMPACTED) {
+        cursor.end(WatchCancelResponses.compacted(cursor.spec(), least(cursor)));
+      } else if (slice.result() == CatchUp.Result.GONE) {
+        cursor.end(WatchCancelResponses.moved(
+            cursor.spec(),
+            new RegionError.Unavailable("replica data changed during the read; retry")));
+      } else if (cursor.last() == null) {
+        settle(cursor, job, slice);
+      }
+    }
+    return needsServing(cursor);
+  }
+
+  /** Returns the empty slice of a watcher that starts after all existing changes. */
+  private CatchUp.Slice nothing(Cursor cursor, CatchUp.Job job) {
+    long least = least(cursor);
+    return !cursor.spec().resumed() && job.next() < least
+        ? CatchUp.Slice.failed(CatchUp.Result.COMPACTED, job)
+        : CatchUp.Slice.empty(job, /* complete= */ true);
+  }
+
+  @GuardedBy("this")
+  private void settle(Cursor cursor, CatchUp.Job job, CatchUp.Slice slice) {
+    boolean held = job.scope() == CatchUp.Job.Scope.BEHIND_LOCK;
+    if (!held) {
+      cursor.reached(slice.reached());
+    }
+    boolean nothingSince = writes == job.index();
+    boolean has = nothingSince || tail.covers(job.index());
+    if (slice.complete() && has && job.scope() != CatchUp.Job.Scope.UP_TO_LOCK) {
+      goLive(cursor, held ? slice.events() : List.of(), nothingSince, job.index());
+    }
+    if (held && (!slice.complete() || !cursor.isLive())) {
+      // The events exceed the queue. They are read again when the lock is released.
+      cursor.holdBack();
+    }
+  }
+
+  @GuardedBy("this")
+  private void goLive(Cursor cursor, List<Event> held, boolean nothingSince, long index) {
+    cursor.goLive();
+    held.forEach(event -> offerLive(cursor, event));
+    if (!nothingSince) {
+      tail.after(index, event -> {
+        if (cursor.spec().range().contains(event.key())
+            && cursor.spec().wants(event.revision(), event.delete())) {
+          offerLive(cursor, event);
+        }
+      });
+    }
+    watchers.countBehind(-1);
+    if (watchers.awaitsResolvedRevision(cursor)) {
+      cursor.wantResolved();
+    }
+  }
+
+  private void offerLive(Cursor cursor, Event event) {
+    if (cursor.isLive()) {
+      offer(cursor, event);
+    }
+  }
+
+  /** Returns the least revision that is still available. */
+  private long least(Cursor cursor) {
+    return catchUp.least(cursor.spec(), compacted(cursor));
+  }
+
+  private static long compacted(Cursor cursor) {
+    return cursor.spec().belowCompacted() ? 0 : cursor.connection().compacted();
+  }
+
+  /** Adds events to a response until their size reaches a limit. */
+  private void encode(Cursor cursor, List<Event> events, WatchResponse.Builder out, long maxBytes) {
+    boolean previous = cursor.spec().previous();
+    long bytes = 0;
+    for (int i = 0; i < events.size() && bytes < maxBytes; i++) {
+      Event event = events.get(i);
+      ByteString encoded =
+          previous ? event.bytesWithPrevious(store::at, store::gcSafePoint) : event.bytes();
+      out.addEvents(encoded);
+      bytes += encoded.size();
+    }
+    meters.delivered(out.getEventsCount());
+  }
+
+  /**
+   * Called when serving a watcher has failed. If the storage cannot be read, the replica stops
+   * instead of sending wrong data. Any other failure ends only this watch.
+   */
+  void broken(Cursor cursor, RuntimeException problem) {
+    if (problem instanceof CorruptDataException || problem instanceof DiskFailedException) {
+      onBroken.accept("reading changes for a watch failed: " + problem);
+    }
+    synchronized (this) {
+      cursor.end(WatchCancelResponses.moved(
+          cursor.spec(),
+          new RegionError.Unavailable("reading changes for the watch failed: " + problem)));
+      cursor.connection().schedule(cursor);
     }
   }
 }

@@ -40,8 +40,8 @@ public final class WatchRegistration {
    * @return false if the region no longer contains the range
    */
   public boolean admit(WatchHub hub, Runnable wantResolved) {
-    cursor.attach(hub.service(), wantResolved);
-    boolean opened = hub.service().open(cursor);
+    cursor.attach(hub, wantResolved);
+    boolean opened = hub.open(cursor);
     if (opened) {
       connection.entered(cursor);
     }
