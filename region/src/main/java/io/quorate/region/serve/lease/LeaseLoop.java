@@ -3,11 +3,6 @@ package io.quorate.region.serve.lease;
 import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
-import io.quorate.model.Wire;
-import io.quorate.proto.LeaseKeepAliveRequest;
-import io.quorate.proto.LeaseKeepAliveResponse;
-import io.quorate.proto.LeaseListResponse;
-import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Outcome;
@@ -36,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the leases that a region owns while this replica is the leader. Tracks their deadlines,
- * handles keep-alives, and proposes the revocation of expired leases. Runs on the region's mailbox,
- * except for methods marked as thread-safe.
+ * and proposes the revocation of expired leases. Runs on the region's mailbox, except for methods
+ * marked as thread-safe.
  */
 public final class LeaseLoop {
   /** Maximum number of leases that one tick revokes. */
@@ -51,6 +46,7 @@ public final class LeaseLoop {
   private final SharedLeaseContext shared;
   private final InternalCommands commands;
   private final BackgroundTurns turns;
+  private final LeaseQueries queries;
 
   /** Whether a backlog of expired leases waits for a turn, or has one. */
   private boolean inTurns;
@@ -87,6 +83,7 @@ public final class LeaseLoop {
     this.store = context.store();
     this.shared = shared;
     this.commands = commands;
+    this.queries = new LeaseQueries(context, shared, commands, this::settle);
   }
 
   /** Returns the leases whose keys are being deleted. Thread-safe. */
@@ -365,143 +362,14 @@ public final class LeaseLoop {
     return true;
   }
 
-  // ------------------------------------------------------------------ queries
-
   /**
    * Answers a query about leases. The leadership must have been confirmed after the query arrived.
    */
   public void answer(Call call) {
-    LeaseExpiryTracker led = tracker;
-    if (led == null) {
+    if (tracker == null) {
       call.fail(context.errors().notLeader());
-      return;
-    }
-    Request message = call.request().message();
-    if (message.getLeaseKeepAlive().getRemaining() > 0) {
-      hold(led, call);
-      return;
-    }
-    long mark = store.readMark();
-    Response.Builder response = Response.newBuilder();
-    switch (message.getBodyCase()) {
-      case LEASE_KEEP_ALIVE ->
-        response.setLeaseKeepAlive(keepAlive(led, message.getLeaseKeepAlive().getIdsList()));
-      case LEASE_TIME_TO_LIVE -> {
-        long id = message.getLeaseTimeToLive().getId();
-        response.setLeaseTimeToLive(
-            LeaseMessages.timeToLive(led.lease(id), led.secondsLeft(id, context.now())));
-      }
-      case LEASE_LIST -> response.setLeaseList(list(led, message));
-      case LEASE_KEYS ->
-        response = LeaseKeyListing.read(
-            store,
-            message.getLeaseKeys(),
-            limit(message.getLeaseKeys().getLimit()),
-            call.pastTxns());
-      default -> throw new IllegalStateException("not a lease request: " + message.getBodyCase());
-    }
-    if (!context.ownsKeys(call)) {
-      call.fail(context.errors().epochMismatch());
-    } else if (!store.isWholeSince(mark)) {
-      call.fail(context.errors().unavailable("replica data changed during the read; retry"));
     } else {
-      call.respond(response);
+      queries.respond(tracker, call);
     }
-    settle();
-  }
-
-  private LeaseKeepAliveResponse keepAlive(LeaseExpiryTracker led, List<Long> ids) {
-    LeaseKeepAliveResponse.Builder reply = LeaseKeepAliveResponse.newBuilder();
-    List<LeaseOwnerCommand.Checkpoint.Note> back = new ArrayList<>(0);
-    long now = context.now();
-    for (long id : ids) {
-      LeaseExpiryTracker.Renewal renewal = led.renew(id, now);
-      shared.count(
-          SharedLeaseContext.Count.KEPT_ALIVE,
-          renewal == LeaseExpiryTracker.Renewal.RENEWED ? 1 : 0);
-      LeaseRecord lease = led.lease(id);
-      if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        back.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), 0));
-      }
-      reply.addTtls(
-          switch (renewal) {
-            case RENEWED -> lease == null ? 0 : lease.ttl();
-            case GONE -> 0;
-            case TAKE_BACK_NOTE, LATER -> -1;
-          });
-    }
-    if (!back.isEmpty()) {
-      commands.submit(
-          new LeaseOwnerCommand.Checkpoint(context.term(), back),
-          response -> back.forEach(checkpoint ->
-              led.noteTakenBack(checkpoint.id(), checkpoint.grantRevision(), response.hasLease())));
-    }
-    return reply.build();
-  }
-
-  /** Sets the remaining time of leases. The response follows when the log has it. */
-  private void hold(LeaseExpiryTracker led, Call call) {
-    LeaseKeepAliveRequest message = call.request().message().getLeaseKeepAlive();
-    long seconds = message.getRemaining();
-    LeaseKeepAliveResponse.Builder response =
-        LeaseKeepAliveResponse.newBuilder().setRemaining(seconds);
-    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>();
-    for (long id : message.getIdsList()) {
-      LeaseExpiryTracker.Renewal renewal = led.hold(id, seconds, context.now());
-      LeaseRecord lease = led.lease(id);
-      if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        checkpoints.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), seconds));
-      }
-      response.addTtls(
-          switch (renewal) {
-            case TAKE_BACK_NOTE -> seconds;
-            case RENEWED -> Math.max(1, led.secondsLeft(id, context.now()));
-            case GONE -> 0;
-            case LATER -> -1;
-          });
-    }
-    if (!context.ownsKeys(call)) {
-      checkpoints.forEach(
-          checkpoint -> led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), false));
-      call.fail(context.errors().epochMismatch());
-    } else if (checkpoints.isEmpty()) {
-      call.respond(Response.newBuilder().setLeaseKeepAlive(response));
-    } else {
-      commands.submit(new LeaseOwnerCommand.Checkpoint(context.term(), checkpoints), outcome -> {
-        if (outcome.hasLease()) {
-          for (LeaseOwnerCommand.Checkpoint.Note checkpoint : checkpoints) {
-            if (!led.held(checkpoint.id(), checkpoint.grantRevision(), seconds, context.now())) {
-              response.setTtls(message.getIdsList().indexOf(checkpoint.id()), -1);
-            }
-          }
-          call.respond(Response.newBuilder().setLeaseKeepAlive(response));
-        } else {
-          boolean mayExist = !LeaseMessages.isRefused(outcome);
-          checkpoints.forEach(
-              checkpoint -> led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
-          call.fail(context.errors().unavailable("remaining time not recorded; retry"));
-        }
-        settle();
-      });
-    }
-  }
-
-  private LeaseListResponse list(LeaseExpiryTracker led, Request message) {
-    int limit = limit(message.getLeaseList().getLimit());
-    KeyRange range = Wire.range(message.getLeaseList().getRange());
-    List<LeaseRecord> found = store.leaseRecords().owned(range, limit + 1);
-    LeaseListResponse.Builder response =
-        LeaseListResponse.newBuilder().setMore(found.size() > limit);
-    long now = context.now();
-    for (LeaseRecord lease : found.subList(0, Math.min(limit, found.size()))) {
-      response.addIds(lease.id()).addGrantRevisions(lease.grantRevision());
-      response.addRemainingMs(led.millisLeft(lease.id(), now));
-    }
-    return response.build();
-  }
-
-  private int limit(int requested) {
-    int most = shared.config().maxIds();
-    return requested <= 0 ? most : Math.min(requested, most);
   }
 }
