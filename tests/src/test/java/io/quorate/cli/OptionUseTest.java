@@ -1,5 +1,10 @@
 package io.quorate.cli;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -7,6 +12,8 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorate.cli.option.ConnectionOptions;
+import io.quorate.client.QuorateClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;
@@ -55,6 +62,46 @@ class OptionUseTest {
     }
     assertThat(checked).isGreaterThan(500);
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void allClientsOfAClusterHaveTheSameConnectionOptions() {
+    List<String> clients = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    for (CommandSpec command : CommandReference.below(Quorate.commandLine()).toList()) {
+      OptionSpec pd = command.findOption("--pd");
+      if (pd != null) {
+        boolean shared = pd.userObject() instanceof Field field
+            && field.getDeclaringClass() == ConnectionOptions.class;
+        (shared ? clients : others).add(command.qualifiedName());
+      }
+    }
+    assertThat(clients).contains("quorate get", "quorate bench ycsb", "quorate bench overload");
+    // These join a cluster, or log in for each of their visitors.
+    assertThat(others)
+        .isSubsetOf(
+            "quorate server run",
+            "quorate store run",
+            "quorate gateway run",
+            "quorate console",
+            "quorate bench placement");
+  }
+
+  /** A client that is opened in another way would ignore the user or the namespace. */
+  @Test
+  void noCommandOpensItsOwnClient() {
+    noClasses()
+        .that()
+        // Like the soaks, these start their own clusters.
+        .resideOutsideOfPackages("..cli.local", "..bench.duet", "..bench.network")
+        .and()
+        .doNotBelongToAnyOf(ConnectionOptions.class)
+        .should()
+        .callMethodWhere(
+            target(owner(type(QuorateClient.class))).and(target(nameMatching("open|connect"))))
+        .check(new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("io.quorate.cli", "io.quorate.bench"));
   }
 
   @Test

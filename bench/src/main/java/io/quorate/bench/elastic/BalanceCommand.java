@@ -1,6 +1,6 @@
 package io.quorate.bench.elastic;
 
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
@@ -31,7 +31,7 @@ public final class BalanceCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--within",

@@ -2,7 +2,7 @@ package io.quorate.bench.elastic;
 
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.load.LoadCommand;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AdminClient;
 import io.quorate.client.placement.Located;
@@ -45,7 +45,7 @@ public final class DisturbCommand implements Callable<Integer> {
   }
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--change",

@@ -1,6 +1,6 @@
 package io.quorate.bench.elastic;
 
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
 import io.quorate.concurrent.Futures;
@@ -35,7 +35,7 @@ public final class GapsCommand implements Callable<Integer> {
   private static final int MAX_REGIONS = 1000;
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--pause-ms",

@@ -3,10 +3,10 @@ package io.quorate.bench.load;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.generator.ProcessCost;
-import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
 import io.quorate.bench.ycsb.AsyncStore;
 import io.quorate.bench.ycsb.YcsbBinding;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.BulkImport;
 import io.quorate.client.QuorateClient;
 import io.quorate.model.Bytes;
@@ -55,7 +55,7 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Mixin
   private Measurement measurement = new Measurement();
@@ -163,6 +163,9 @@ public final class LoadCommand implements Callable<Integer> {
     if (chosen.contains(binding == null ? Operation.WATCH : Operation.IMPORT)) {
       throw new IllegalArgumentException(
           "--op watch needs --db, and --op import does not go with it");
+    }
+    if (binding == null && !(properties.isEmpty() && bindingPath.isEmpty())) {
+      throw new IllegalArgumentException("--property and --db-path need --db");
     }
     if (binding != null) {
       // The libraries of other systems print to standard output, which is reserved for the results.

@@ -1,7 +1,7 @@
 package io.quorate.bench.load;
 
 import io.quorate.bench.generator.LoadGenerator;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
 import io.quorate.model.Bytes;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class RegionWritersCommand implements Callable<Integer> {
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Mixin
   private DataSet data = new DataSet();

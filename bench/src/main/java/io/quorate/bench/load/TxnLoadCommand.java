@@ -2,8 +2,8 @@ package io.quorate.bench.load;
 
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
-import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
@@ -48,7 +48,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
   }
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Mixin
   private Measurement measurement = new Measurement();
@@ -96,7 +96,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
     try {
       for (int i = 0; i < Math.max(1, sdks); i++) {
         open.add(target.open());
-        bare.add(target.openWithoutNames());
+        bare.add(target.open(config -> config.withRetriedWrites(false)));
       }
       for (String operation : operations) {
         Kind kind = Kind.valueOf(operation.toUpperCase(Locale.ROOT));

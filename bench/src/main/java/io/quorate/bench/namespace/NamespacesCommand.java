@@ -5,7 +5,7 @@ import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.generator.Schedule;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
@@ -49,7 +49,7 @@ public final class NamespacesCommand implements Callable<Integer> {
   private static final int LIMITED_RATE = 200;
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--count",

@@ -2,7 +2,7 @@ package io.quorate.bench.overload;
 
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.Schedule;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
@@ -27,7 +27,7 @@ public final class LightClientCommand implements Callable<Integer> {
   private static final long LEASE_SECONDS = 3;
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Override
   public Integer call() throws InterruptedException {

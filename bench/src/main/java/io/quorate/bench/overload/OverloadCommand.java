@@ -1,8 +1,7 @@
 package io.quorate.bench.overload;
 
 import io.quorate.bench.generator.LoadGenerator;
-import io.quorate.bench.setup.BenchTarget;
-import io.quorate.client.ClientConfig;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -38,7 +37,7 @@ public final class OverloadCommand implements Callable<Integer> {
   private static final Duration QUIET_TIME = Duration.ofSeconds(10);
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--kinds",
@@ -88,21 +87,18 @@ public final class OverloadCommand implements Callable<Integer> {
           }
         } else {
           measure(
-              RequestKind.valueOf(kind.toUpperCase(Locale.ROOT).replace('-', '_')),
-              probe,
-              quiet,
-              setup.config());
+              RequestKind.valueOf(kind.toUpperCase(Locale.ROOT).replace('-', '_')), probe, quiet);
         }
       }
     }
     return 0;
   }
 
-  private void measure(RequestKind kind, LightSamples probe, double quiet, ClientConfig config)
+  private void measure(RequestKind kind, LightSamples probe, double quiet)
       throws InterruptedException {
     Duration run = Duration.ofSeconds(seconds);
     try (QuorateClient client =
-        QuorateClient.open(config.withTimeouts(run.dividedBy(4), run.dividedBy(4)))) {
+        target.open(config -> config.withTimeouts(run.dividedBy(4), run.dividedBy(4)))) {
       Flood flood = new Flood(client, kind);
       flood.closedLoop(run.dividedBy(2));
       long warm = System.nanoTime();

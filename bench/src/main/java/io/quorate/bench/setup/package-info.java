@@ -1,7 +1,4 @@
-/**
- * Shared by several benchmarks: selection of the cluster, TLS options, measurement options,
- * temporary directories.
- */
+/** Shared by several benchmarks: measurement options and temporary directories. */
 @NullMarked
 package io.quorate.bench.setup;
 

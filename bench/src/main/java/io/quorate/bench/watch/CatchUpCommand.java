@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.ProcessCost;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.watch.Watch;
@@ -42,7 +42,7 @@ public final class CatchUpCommand implements Callable<Integer> {
   private static final int PART = 100;
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(names = "--keys", defaultValue = "100000", description = "Default ${DEFAULT-VALUE}.")
   int keys;

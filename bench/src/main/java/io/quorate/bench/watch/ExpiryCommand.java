@@ -1,7 +1,7 @@
 package io.quorate.bench.watch;
 
 import io.quorate.bench.generator.LoadGenerator;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
@@ -49,7 +49,7 @@ public final class ExpiryCommand implements Callable<Integer> {
       BigInteger.valueOf(SCATTER).modInverse(BigInteger.ONE.shiftLeft(32)).intValue();
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--keys",

@@ -1,7 +1,7 @@
 package io.quorate.bench.watch;
 
-import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.watch.WatchOptions;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class FanOutCommand implements Callable<Integer> {
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Mixin
   private Measurement measurement = new Measurement();

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.ProcessCost;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
@@ -42,7 +42,7 @@ public final class LeaseLoadCommand implements Callable<Integer> {
   private static final int WRITERS = 16;
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(
       names = "--leases",

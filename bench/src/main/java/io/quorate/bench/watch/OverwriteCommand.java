@@ -3,7 +3,7 @@ package io.quorate.bench.watch;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.generator.LoadGenerator;
-import io.quorate.bench.setup.BenchTarget;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
@@ -35,7 +35,7 @@ public final class OverwriteCommand implements Callable<Integer> {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @Mixin
-  private BenchTarget target = new BenchTarget();
+  private ConnectionOptions target = new ConnectionOptions();
 
   @Option(names = "--keys", defaultValue = "10000", description = "Default ${DEFAULT-VALUE}.")
   int keys;

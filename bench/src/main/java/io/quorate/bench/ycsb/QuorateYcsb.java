@@ -1,8 +1,7 @@
 package io.quorate.bench.ycsb;
 
-import io.quorate.cli.option.ClientTlsOptions;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.BlockingClient;
-import io.quorate.client.ClientConfig;
 import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
@@ -50,8 +49,7 @@ public final class QuorateYcsb extends DB {
     synchronized (SHARED) {
       try {
         if (shared == null) {
-          shared = QuorateClient.open(ClientConfig.of(placement)
-              .withTransport(ClientTlsOptions.transport(getProperties())));
+          shared = ConnectionOptions.of(getProperties()).open();
         }
         client = shared;
         users++;

@@ -1,7 +1,6 @@
 package io.quorate.bench.ycsb;
 
-import io.quorate.cli.option.ClientTlsOptions;
-import io.quorate.client.ClientConfig;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.SplitKeys;
@@ -13,12 +12,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code quorate bench ycsb}: loads YCSB's records and runs one of its workloads with YCSB's own
@@ -40,7 +42,6 @@ public final class YcsbCommand implements Callable<Integer> {
   private static final int MAX_IN_FLIGHT = 4096;
 
   private static final Pattern FAILED = Pattern.compile("Return=(?!OK)");
-  private static final String DEFAULT_PLACEMENT = "127.0.0.1:2381";
 
   /** Exit code: the cluster could not be reached and nothing was written. */
   private static final int NOT_REACHED = 3;
@@ -111,12 +112,9 @@ public final class YcsbCommand implements Callable<Integer> {
   @Option(names = "--skip-load", description = "Skip the load phase: the records already exist.")
   boolean skipLoad;
 
-  @Option(
-      names = "--pd",
-      description = "Placement driver addresses, host:port,… (default: $QUORATE_PD, else "
-          + DEFAULT_PLACEMENT + ").")
-  @Nullable
-  String placement;
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
 
   @Option(
       names = "--db",
@@ -135,7 +133,7 @@ public final class YcsbCommand implements Callable<Integer> {
   Map<String, String> properties = Map.of();
 
   @Mixin
-  private ClientTlsOptions tls = new ClientTlsOptions();
+  private ConnectionOptions connection = new ConnectionOptions();
 
   @Option(names = "--json", description = "Print YCSB's measurements as JSON.")
   boolean json;
@@ -153,13 +151,12 @@ public final class YcsbCommand implements Callable<Integer> {
       YcsbBinding other = new YcsbBinding(binding, bindingPath, bindingOptions, properties);
       return async ? runAsync(chosen, AsyncStore.of(other)) : run(chosen, "", Map.of(), other);
     }
-    Optional<String> named =
-        Optional.ofNullable(placement).or(() -> Optional.ofNullable(System.getenv("QUORATE_PD")));
-    String reachable = named.orElse(DEFAULT_PLACEMENT);
+    String reachable = connection.pd();
     if (responds(reachable)) {
-      return run(chosen, reachable, tls.properties());
+      return run(chosen, reachable, connection.properties());
     }
-    if (named.isPresent()) {
+    if (spec.commandLine().getParseResult().hasMatchedOption("--pd")
+        || System.getenv("QUORATE_PD") != null) {
       System.err.printf(
           "No placement driver responds at %s: check --pd or QUORATE_PD; without them a cluster is started for the run.%n",
           reachable);
@@ -207,7 +204,14 @@ public final class YcsbCommand implements Callable<Integer> {
   }
 
   private QuorateClient open(String reachable) {
-    return QuorateClient.open(ClientConfig.of(reachable).withTransport(tls.transport()));
+    return ConnectionOptions.of(propertiesFor(reachable)).open();
+  }
+
+  private Properties propertiesFor(String reachable) {
+    Properties all = new Properties();
+    connection.properties().forEach(all::setProperty);
+    all.setProperty(ConnectionOptions.PD, reachable);
+    return all;
   }
 
   private int runAsync(YcsbWorkload chosen, AsyncStore store)

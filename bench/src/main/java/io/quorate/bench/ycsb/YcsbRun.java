@@ -24,7 +24,8 @@ import java.util.function.Consumer;
  * @param rate target operations per second, or 0 for no limit
  * @param fieldBytes size of the single field of a record
  * @param placement PD addresses
- * @param security connection properties from {@link io.quorate.bench.ClientTlsOptions#properties}
+ * @param security connection properties from
+ *     {@link io.quorate.cli.option.ConnectionOptions#properties}
  */
 public record YcsbRun(
     YcsbWorkload workload,

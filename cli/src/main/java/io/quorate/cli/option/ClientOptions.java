@@ -4,8 +4,6 @@ import io.quorate.cli.exit.CommandFailedException;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.cli.text.RawText;
-import io.quorate.client.ClientConfig;
-import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -14,7 +12,6 @@ import io.quorate.client.json.KeyJson;
 import io.quorate.client.json.TupleText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
-import io.quorate.client.transport.TransportConfig;
 import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -27,21 +24,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options that all client commands share. Filled in by picocli. */
+/**
+ * Options that all client commands share: the connection, and the notation of keys. Filled in by
+ * picocli.
+ */
 public final class ClientOptions {
-  @Option(
-      names = "--pd",
-      paramLabel = "HOST:PORT,…",
-      defaultValue = "${env:QUORATE_PD:-127.0.0.1:2381}",
-      description = "Placement drivers of the cluster. Default: QUORATE_PD, else 127.0.0.1:2381.")
-  private String pd = "";
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "TIME",
-      defaultValue = "10s",
-      description = "Timeout of the whole request. Default: ${DEFAULT-VALUE}.")
-  private Duration timeout = Duration.ZERO;
+  @Mixin
+  private ConnectionOptions connection = new ConnectionOptions();
 
   @Option(names = "--hex", description = "Keys and values are given and printed in hexadecimal.")
   private boolean hex;
@@ -52,30 +41,11 @@ public final class ClientOptions {
           "Keys and values in parentheses are tuples, such as '(\"app\", 7)'. Tuples are printed in this form.")
   private boolean tuple;
 
-  @Option(
-      names = "--user",
-      paramLabel = "NAME[:PASSWORD]",
-      defaultValue = "${env:QUORATE_USER:-}",
-      description =
-          "User name, if authentication is enabled. Without a password, QUORATE_PASSWORD is used, else the command prompts for it. Default: QUORATE_USER.")
-  private String user = "";
-
-  @Option(
-      names = "--namespace",
-      paramLabel = "NAME",
-      defaultValue = "${env:QUORATE_NAMESPACE:-}",
-      description =
-          "Namespace, for root of 'default'. Its own users select it by --user NAMESPACE/NAME. Default: QUORATE_NAMESPACE.")
-  private String namespace = "";
-
-  @Mixin
-  private ClientTlsOptions tls = new ClientTlsOptions();
-
   /** Null until the command has begun to write. */
   private volatile @Nullable String written;
 
   public Duration timeout() {
-    return timeout;
+    return connection.timeout();
   }
 
   public boolean isHex() {
@@ -84,17 +54,17 @@ public final class ClientOptions {
 
   /** Runs a function with a client of the cluster. */
   public <T> T withClient(Function<QuorateClient, T> work) {
-    return withClient(pd, user, namespace, work);
+    return withClient(connection.pd(), connection.login(), namespace(), work);
   }
 
   /** Returns the selected namespace; empty if it is that of the user. */
   public String namespace() {
-    return namespace;
+    return connection.namespace();
   }
 
   /** Runs a function with a client of the user's own namespace, whichever is selected. */
   public <T> T withOperator(Function<QuorateClient, T> work) {
-    return withClient(pd, user, "", work);
+    return withClient(connection.pd(), connection.login(), "", work);
   }
 
   /** Work for all namespaces that ends when its thread is interrupted. */
@@ -118,9 +88,9 @@ public final class ClientOptions {
    * Runs a function with a client of the selected namespace, which is created if it does not exist.
    */
   public <T> T withNewNamespace(Function<QuorateClient, T> work) {
-    return withOperator(client -> namespace.isEmpty()
+    return withOperator(client -> namespace().isEmpty()
         ? work.apply(client)
-        : new NamespaceCopies(client).fill(namespace, work));
+        : new NamespaceCopies(client).fill(namespace(), work));
   }
 
   /**
@@ -129,7 +99,7 @@ public final class ClientOptions {
    * @param advice ends the message
    */
   public void requireNamespaceChosen(QuorateClient client, String advice) {
-    if (namespace.isEmpty() && client.namespaces().list().join().size() > 1) {
+    if (namespace().isEmpty() && client.namespaces().list().join().size() > 1) {
       throw new IllegalArgumentException(
           "the cluster has several namespaces: choose one with --namespace, such as 'default', "
               + advice);
@@ -139,17 +109,7 @@ public final class ClientOptions {
   /** Runs the work with a client of another cluster, with the same timeouts and certificates. */
   public <T> T withClient(
       String pd, String user, String namespace, Function<QuorateClient, T> work) {
-    TransportConfig transport = tls.transport();
-    if (transport.tls().isEmpty() && pd.contains("https://")) {
-      throw new IllegalArgumentException("'" + pd + "' requires TLS: set --cacert");
-    }
-    ClientConfig anonymous = ClientConfig.of(pd.replace("https://", ""))
-        .withTimeouts(timeout, timeout.dividedBy(4))
-        .withTransport(transport);
-    ClientConfig config = user.isEmpty()
-        ? anonymous
-        : anonymous.withCredentials(Credentials.user(Passwords.name(user), Passwords.of(user)));
-    try (QuorateClient client = QuorateClient.open(config, namespace)) {
+    try (QuorateClient client = connection.open(pd, user, namespace)) {
       return work.apply(client);
     } catch (RuntimeException e) {
       Failure failure = Failure.of(e);

@@ -59,14 +59,17 @@ public final class ClientTlsOptions {
   }
 
   /** Returns the file names as properties, for another process that connects in the same way. */
-  public Map<String, String> properties() {
+  Map<String, String> properties() {
     return Map.of(CACERT, cacert, CERT, cert, KEY, key);
   }
 
-  /** Returns the transport configuration for the result of {@link #properties}. */
-  public static TransportConfig transport(Properties from) {
-    return transport(
-        from.getProperty(CACERT, ""), from.getProperty(CERT, ""), from.getProperty(KEY, ""));
+  /** Reads the result of {@link #properties}. */
+  static ClientTlsOptions of(Properties from) {
+    ClientTlsOptions options = new ClientTlsOptions();
+    options.cacert = ConnectionOptions.property(from, CACERT, "QUORATE_CACERT", "");
+    options.cert = ConnectionOptions.property(from, CERT, "QUORATE_CERT", "");
+    options.key = ConnectionOptions.property(from, KEY, "QUORATE_KEY", "");
+    return options;
   }
 
   /** Returns the identity if both files are given, and an empty value if none is. */
