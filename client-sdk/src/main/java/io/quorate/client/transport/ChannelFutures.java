@@ -21,6 +21,7 @@ public final class ChannelFutures {
   private ChannelFutures() {}
 
   /** Logs the failure of an operation for which no caller waits, as {@link Futures#ignore} does. */
+  @SuppressWarnings("FutureReturnValueIgnored") // It is the same future.
   public static void ignore(ChannelFuture future) {
     // A void promise accepts no listener; its failure goes to the pipeline.
     if (!future.isVoid()) {

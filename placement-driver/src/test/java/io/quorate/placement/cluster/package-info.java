@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.cluster;
-
-import org.jspecify.annotations.NullMarked;

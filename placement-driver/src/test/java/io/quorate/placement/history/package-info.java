@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.history;
-
-import org.jspecify.annotations.NullMarked;

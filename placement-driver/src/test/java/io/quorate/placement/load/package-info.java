@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.load;
-
-import org.jspecify.annotations.NullMarked;

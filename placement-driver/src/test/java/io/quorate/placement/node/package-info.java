@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.node;
-
-import org.jspecify.annotations.NullMarked;

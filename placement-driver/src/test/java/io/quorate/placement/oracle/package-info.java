@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.oracle;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.recovery;
-
-import org.jspecify.annotations.NullMarked;

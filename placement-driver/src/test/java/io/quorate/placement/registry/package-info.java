@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.placement.registry;
-
-import org.jspecify.annotations.NullMarked;

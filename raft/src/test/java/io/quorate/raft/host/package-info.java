@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.raft.host;
-
-import org.jspecify.annotations.NullMarked;

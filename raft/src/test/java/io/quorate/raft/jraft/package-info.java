@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.raft.jraft;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.raft.sleep;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.raft.transport;
-
-import org.jspecify.annotations.NullMarked;

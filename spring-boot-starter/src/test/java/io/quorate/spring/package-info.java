@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.spring;
-
-import org.jspecify.annotations.NullMarked;
