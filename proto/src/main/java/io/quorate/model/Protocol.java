@@ -24,7 +24,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all
    * placement drivers and stores support it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 11;
+  public static final int FEATURE_LEVEL_MAX = 12;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
@@ -135,6 +135,9 @@ public final class Protocol {
    * writers.
    */
   public static final int YIELDING_LOCKS = 11;
+
+  /** Feature level from which PD members record the incarnations of each other. */
+  public static final int PLACEMENT_INCARNATIONS = 12;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
