@@ -42,7 +42,7 @@ public record RoundReport(
     long heldReads,
     long failedReads,
     Map<String, Long> changes,
-    List<Strike> strikes,
+    List<Injection> strikes,
     List<String> violations) {
   /**
    * Fault that was injected and reverted.
@@ -54,7 +54,7 @@ public record RoundReport(
    * @param recovery time from then until every region had acknowledged a put that started after the
    *     end of the fault
    */
-  public record Strike(
+  public record Injection(
       Fault fault, List<String> struck, Duration silence, Duration start, Duration recovery) {}
 
   public RoundReport {
@@ -74,13 +74,13 @@ public record RoundReport(
     json.put("took_ms", took.toMillis());
     counts().forEach(json::put);
     List<Map<String, Object>> faults = new ArrayList<>();
-    for (Strike strike : strikes) {
+    for (Injection injection : strikes) {
       Map<String, Object> fault = new LinkedHashMap<>();
-      fault.put("fault", strike.fault().name());
-      fault.put("struck", strike.struck());
-      fault.put("silence_ms", strike.silence().toMillis());
-      fault.put("start_ms", strike.start().toMillis());
-      fault.put("recovery_ms", strike.recovery().toMillis());
+      fault.put("fault", injection.fault().name());
+      fault.put("struck", injection.struck());
+      fault.put("silence_ms", injection.silence().toMillis());
+      fault.put("start_ms", injection.start().toMillis());
+      fault.put("recovery_ms", injection.recovery().toMillis());
       faults.add(fault);
     }
     json.put("faults", faults);

@@ -174,7 +174,7 @@ public final class SoakLoop {
       Waits.pause(pace.calm());
       for (Fault fault : faults) {
         long struckAt = System.nanoTime();
-        round.strike(
+        round.inject(
             fault,
             mustBeBypassed(fault) ? STALL : pace.down(),
             struck -> periods.add(recover(clients, fault, struck, struckAt, findings)));
@@ -199,8 +199,8 @@ public final class SoakLoop {
       violations.addAll(sums.wrong());
     }
     violations.addAll(evaluate(seen));
-    List<RoundReport.Strike> strikes =
-        periods.stream().map(period -> period.strike(seen.ops(), keys)).toList();
+    List<RoundReport.Injection> strikes =
+        periods.stream().map(period -> period.toInjection(seen.ops(), keys)).toList();
     violations.addAll(stallsThatStoppedWrites(strikes));
     return report(seed, took, seen, findings.counts(), strikes, violations);
   }
@@ -209,12 +209,12 @@ public final class SoakLoop {
     return fault.stallsDisk() || fault.ofLink().isPresent();
   }
 
-  private static List<String> stallsThatStoppedWrites(List<RoundReport.Strike> strikes) {
+  private static List<String> stallsThatStoppedWrites(List<RoundReport.Injection> strikes) {
     return strikes.stream()
-        .filter(strike ->
-            mustBeBypassed(strike.fault()) && strike.silence().compareTo(STALL_SILENCE_MAX) > 0)
-        .map(strike -> strike.fault() + " of " + strike.struck() + ": a region accepted no put for "
-            + strike.silence())
+        .filter(injection -> mustBeBypassed(injection.fault())
+            && injection.silence().compareTo(STALL_SILENCE_MAX) > 0)
+        .map(injection -> injection.fault() + " of " + injection.struck()
+            + ": a region accepted no put for " + injection.silence())
         .toList();
   }
 
@@ -241,8 +241,8 @@ public final class SoakLoop {
    */
   private record Period(
       Fault fault, List<String> struck, long struckAt, long healedAt, long startedAt, long wellAt) {
-    RoundReport.Strike strike(List<Op> ops, LoadKeys keys) {
-      return new RoundReport.Strike(
+    RoundReport.Injection toInjection(List<Op> ops, LoadKeys keys) {
+      return new RoundReport.Injection(
           fault,
           struck,
           Silence.longest(ops, keys, struckAt, wellAt),
@@ -256,7 +256,7 @@ public final class SoakLoop {
       Duration took,
       Seen seen,
       Map<String, Long> changed,
-      List<RoundReport.Strike> strikes,
+      List<RoundReport.Injection> strikes,
       List<String> violations) {
     List<Op> ops = seen.ops();
     return new RoundReport(

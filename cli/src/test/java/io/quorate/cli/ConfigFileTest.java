@@ -3,7 +3,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.server.InitialRegions;
 import io.quorate.cli.server.PdRunCommand;
 import io.quorate.cli.text.ConfigLine;
 import io.quorate.placement.node.PlacementConfig;
@@ -73,12 +73,12 @@ class ConfigFileTest {
     assertThat(value("store", "data-dir=\"/d #1 \"", "--data-dir")).isEqualTo("/d #1 ");
     assertThat(value("store", "data-dir=" + ConfigLine.escape("/d\\ #1"), "--data-dir"))
         .isEqualTo("/d\\ #1");
-    String keys = new ClusterShape(List.of("\"a", " b ", "c #d"), 0, "user", 3).encode();
+    String keys = new InitialRegions(List.of("\"a", " b ", "c #d"), 0, "user", 3).encode();
     assertThat(value("pd", "data-dir=/d\n" + keys, "--split-keys")).isEqualTo("[\"a,  b , c #d]");
   }
 
   @Test
-  void tildeIsTheHomeDirectory() throws Exception {
+  void tildeIsTheUserDirectory() throws Exception {
     assertThat(value("store", "data-dir=~/q", "--data-dir"))
         .startsWith("/")
         .endsWith("/q")

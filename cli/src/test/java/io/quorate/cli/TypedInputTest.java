@@ -169,7 +169,7 @@ class TypedInputTest {
   }
 
   @Test
-  void launcherFindsJavaWithoutHome() throws Exception {
+  void launcherFindsJavaWithoutUserDirectory() throws Exception {
     Launcher.Ended ended = Launcher.shell(
         Map.of("JAVA_HOME", System.getProperty("java.home")), "unset HOME; find_java");
     assertThat(ended).isEqualTo(new Launcher.Ended(0, ""));

@@ -220,7 +220,7 @@ public final class BulkImport implements AutoCloseable {
     long total = batches.keys();
     AtomicLong done = new AtomicLong();
     forEach(
-        inTurn(regions),
+        interleave(regions),
         options.parallel(),
         batch -> to.send(batches.read(batch)),
         batch -> progress.accept(new Progress(done.addAndGet(batch.keys()), total)));
@@ -269,12 +269,13 @@ public final class BulkImport implements AutoCloseable {
   }
 
   /** Returns the batches so that consecutive ones go to different regions. */
-  private static List<ImportBatches.Batch> inTurn(List<List<ImportBatches.Batch>> regions) {
+  private static List<ImportBatches.Batch> interleave(List<List<ImportBatches.Batch>> regions) {
     int longest = regions.stream().mapToInt(List::size).max().orElse(0);
     return IntStream.range(0, longest)
         .boxed()
-        .flatMap(turn ->
-            regions.stream().filter(region -> turn < region.size()).map(region -> region.get(turn)))
+        .flatMap(round -> regions.stream()
+            .filter(region -> round < region.size())
+            .map(region -> region.get(round)))
         .toList();
   }
 

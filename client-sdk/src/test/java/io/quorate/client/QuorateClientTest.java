@@ -376,11 +376,11 @@ class QuorateClientTest {
       }
       return null;
     });
-    Runnable note = () -> threads.add(Thread.currentThread().getName());
-    all.add(client.put(key("a"), key("1")).thenRun(note));
-    all.add(client.range(KeyRange.ALL).thenRun(note));
-    all.add(client.snapshot().thenRun(note));
-    all.add(client.pages(KeyRange.ALL, RangeOptions.DEFAULT).next().thenRun(note));
+    Runnable recordThread = () -> threads.add(Thread.currentThread().getName());
+    all.add(client.put(key("a"), key("1")).thenRun(recordThread));
+    all.add(client.range(KeyRange.ALL).thenRun(recordThread));
+    all.add(client.snapshot().thenRun(recordThread));
+    all.add(client.pages(KeyRange.ALL, RangeOptions.DEFAULT).next().thenRun(recordThread));
     gate.countDown();
     CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
     assertThat(threads).noneMatch(name -> name.contains("client-io"));

@@ -130,7 +130,7 @@ public final class EtcdGateway implements AutoCloseable {
     RequestMemory memory = requestMemory.of(namespace);
     WaiterQueue line = new WaiterQueue(client, memory.pool(RequestMemory.State.ETCD_WATCHES));
 
-    FairShareInterceptor turns = new FairShareInterceptor(
+    FairShareInterceptor fairShare = new FairShareInterceptor(
         gate, Tenants.BY_USER_OR_CLIENT.in(namespace), ForkJoinPool.commonPool());
     Stream<ServerServiceDefinition> data = Stream.of(
         new KvService(client, headers, memory, disk).definition(),
@@ -158,7 +158,7 @@ public final class EtcdGateway implements AutoCloseable {
               .orElse(0L),
           memory.pool(Part.CALLS).limit() / 2));
     }
-    gates.add(turns);
+    gates.add(fairShare);
     return Stream.concat(data, others)
         .map(service -> ServerInterceptors.interceptForward(service, gates))
         .toList();

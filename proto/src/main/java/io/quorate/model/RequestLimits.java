@@ -67,7 +67,7 @@ public record RequestLimits(int bytes, int txnOperations) {
    * Returns the limits for a request whose keys have received the prefix of a namespace after its
    * size was checked.
    */
-  public RequestLimits withRoomForPrefixes() {
+  public RequestLimits withPrefixMargin() {
     return new RequestLimits(bytes + (2 << 20), txnOperations);
   }
 }

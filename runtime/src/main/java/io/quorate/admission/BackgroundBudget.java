@@ -49,7 +49,7 @@ public final class BackgroundBudget {
   private final Recent queueing = new Recent();
 
   @GuardedBy("this")
-  private final long[] turnNanos = new long[Work.values().length];
+  private final long[] nextSlotNanos = new long[Work.values().length];
 
   /** Nanoseconds of work and of the pauses that follow it. */
   private final TokenBucket time = new TokenBucket(1e9, 0);
@@ -75,13 +75,13 @@ public final class BackgroundBudget {
    */
   @SuppressWarnings("EnumOrdinal")
   public synchronized long reserve(Work work, long now) {
-    return isContended(now) ? charge(turnNanos[work.ordinal()], now) : 0;
+    return isContended(now) ? charge(nextSlotNanos[work.ordinal()], now) : 0;
   }
 
   /** Records the time of a turn, as the estimate for the next ones. */
   @SuppressWarnings("EnumOrdinal")
   public synchronized void finished(Work work, long nanos) {
-    turnNanos[work.ordinal()] = (turnNanos[work.ordinal()] + nanos) / 2;
+    nextSlotNanos[work.ordinal()] = (nextSlotNanos[work.ordinal()] + nanos) / 2;
   }
 
   /**

@@ -122,7 +122,7 @@ public final class FairQueue {
     Flow flow = flowOf(ticket, now);
     if (!flow.waiting.isEmpty()
         || !eligible.isEmpty()
-        || !hasRoom(flow)
+        || !hasCapacity(flow)
         || load.sum() >= windows.total()) {
       return false;
     }
@@ -146,7 +146,7 @@ public final class FairQueue {
       Flow flow = eligible.first();
       eligible.remove(flow);
       flow.eligible = false;
-      if (!flow.waiting.isEmpty() && hasRoom(flow)) {
+      if (!flow.waiting.isEmpty() && hasCapacity(flow)) {
         Ticket next = flow.waiting.iterator().next();
         flow.waiting.remove(next);
         waiting--;
@@ -182,7 +182,7 @@ public final class FairQueue {
     return flow;
   }
 
-  private boolean hasRoom(Flow flow) {
+  private boolean hasCapacity(Flow flow) {
     return flows.size() == 1 || flow.load.sum() < shared.size(flow.lastCost);
   }
 
@@ -198,7 +198,7 @@ public final class FairQueue {
   }
 
   private void offer(Flow flow) {
-    if (!flow.eligible && !flow.waiting.isEmpty() && hasRoom(flow)) {
+    if (!flow.eligible && !flow.waiting.isEmpty() && hasCapacity(flow)) {
       flow.finish = virtualTime + flow.waiting.iterator().next().cost + flow.responseBytes;
       flow.eligible = true;
       eligible.add(flow);

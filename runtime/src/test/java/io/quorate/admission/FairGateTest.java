@@ -39,7 +39,7 @@ class FairGateTest {
   }
 
   @Test
-  void aFloodLeavesRoomForALightTenant() {
+  void aFloodLeavesCapacityForALightTenant() {
     gate.leave(submit("light", 0), 0);
     running.clear();
     flood("flood", 100, LARGE);

@@ -29,7 +29,7 @@ class TaskSchedulerTest {
 
   @Test
   void aTaskGoesOnAfterEveryKindOfFailure() throws InterruptedException {
-    scheduler.task("failing work", this::failInTurn).every(SHORT);
+    scheduler.task("failing work", this::failAlternately).every(SHORT);
     fourRuns.await();
   }
 
@@ -37,14 +37,14 @@ class TaskSchedulerTest {
   void workOnAnEventLoopGoesOnAfterEveryKindOfFailure() throws InterruptedException {
     ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     try {
-      var unused = TaskScheduler.every(loop, SHORT, "failing work", this::failInTurn);
+      var unused = TaskScheduler.every(loop, SHORT, "failing work", this::failAlternately);
       fourRuns.await();
     } finally {
       loop.shutdownNow();
     }
   }
 
-  private void failInTurn() throws IOException {
+  private void failAlternately() throws IOException {
     fourRuns.countDown();
     switch (runs.incrementAndGet()) {
       case 1 -> throw new IOException("expected");

@@ -36,10 +36,10 @@ import io.quorate.store.health.PeerStatusService;
 import io.quorate.store.health.Readiness;
 import io.quorate.store.health.StoreHealth;
 import io.quorate.store.listen.GrpcMetrics;
-import io.quorate.store.placement.AddressBook;
 import io.quorate.store.placement.CommitLatency;
 import io.quorate.store.placement.HeartbeatLoop;
 import io.quorate.store.placement.IdleProcessors;
+import io.quorate.store.placement.PeerAddressCache;
 import io.quorate.store.placement.PlacementCommandLoop;
 import io.quorate.store.placement.PlacementOracle;
 import io.quorate.store.placement.RecoveryOrders;
@@ -81,7 +81,7 @@ public final class StoreNode implements AutoCloseable {
   private final Deque<AutoCloseable> parts;
 
   private final IdleProcessors processors = new IdleProcessors();
-  private final AddressBook addresses = new AddressBook();
+  private final PeerAddressCache addresses = new PeerAddressCache();
   private final StoreProcess process;
   private final StorePorts ports;
   private final ChannelFactory channels;

@@ -9,7 +9,7 @@ import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.PlacementMember;
-import io.quorate.store.placement.AddressBook;
+import io.quorate.store.placement.PeerAddressCache;
 import io.quorate.store.relay.RelayService;
 import java.util.Optional;
 
@@ -20,7 +20,7 @@ record StoreRelays(RelayService forClients, RelayService forPeers) implements Au
       StoreConfig config,
       Optional<TlsConfig> clientTls,
       StorePorts ports,
-      AddressBook stores,
+      PeerAddressCache stores,
       PlacementClient placement) {
     StoreRelays relays = new StoreRelays(
         new RelayService(

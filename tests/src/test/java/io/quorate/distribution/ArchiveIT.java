@@ -24,8 +24,8 @@ class ArchiveIT {
   }
 
   private List<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(archive.home())) {
-      return all.map(archive.home()::relativize).sorted().toList();
+    try (Stream<Path> all = Files.walk(archive.root())) {
+      return all.map(archive.root()::relativize).sorted().toList();
     }
   }
 
@@ -45,7 +45,7 @@ class ArchiveIT {
             Path.of("systemd/quorate-server.service"),
             Path.of("systemd/quorate-pd.service"),
             Path.of("systemd/quorate-store.service"));
-    assertThat(Files.isExecutable(archive.home().resolve("bin/quorate"))).isTrue();
+    assertThat(Files.isExecutable(archive.root().resolve("bin/quorate"))).isTrue();
   }
 
   @Test
@@ -59,7 +59,7 @@ class ArchiveIT {
     }
     assertThat(files).noneMatch(file -> file.matches(".*/(bolt|hessian|netty-all)-.*"));
     for (String list : List.of("THIRD-PARTY.txt", "sbom.json")) {
-      assertThat(archive.home().resolve(list))
+      assertThat(archive.root().resolve(list))
           .content()
           .contains("jraft-core", "kafka-clients")
           .doesNotContain("junit-jupiter-engine");
@@ -73,7 +73,7 @@ class ArchiveIT {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-cp",
-            archive.home().resolve("lib") + "/*",
+            archive.root().resolve("lib") + "/*",
             "io.quorate.cli.Quorate",
             "bench",
             "rehearse",
@@ -117,7 +117,7 @@ class ArchiveIT {
             "-c",
             ". completion/quorate && COMP_WORDS=(quorate reg) COMP_CWORD=1"
                 + " && _complete_quorate && echo \"${COMPREPLY[*]}\"")
-        .directory(archive.home().toFile())
+        .directory(archive.root().toFile())
         .redirectErrorStream(true)
         .start();
     assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

@@ -95,7 +95,7 @@ class MonitoringIT {
   @Test
   void everyPanelShowsAnExportedMetric() throws Exception {
     List<Path> dashboards;
-    try (Stream<Path> files = Files.list(archive.home().resolve("grafana"))) {
+    try (Stream<Path> files = Files.list(archive.root().resolve("grafana"))) {
       dashboards = files.toList();
     }
     assertThat(dashboards).hasSize(2);
@@ -114,7 +114,7 @@ class MonitoringIT {
 
   @Test
   void everyAlertUsesAnExportedMetricAndHasARemedy() throws Exception {
-    String rules = Files.readString(archive.home().resolve("prometheus/quorate-alerts.yml"));
+    String rules = Files.readString(archive.root().resolve("prometheus/quorate-alerts.yml"));
     List<String> alerts = new ArrayList<>();
     ALERT.matcher(rules).results().forEach(alert -> {
       alerts.add(alert.group(1));

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 /**
  * The archive of this build in a directory of its own, and the commands that a user runs there.
  *
- * @param home what the archive contains
+ * @param root what the archive contains
  */
-record UnpackedArchive(Path home) {
+record UnpackedArchive(Path root) {
   /** What a command printed, both streams together, and how it ended. */
   record Ended(int exitCode, String output) {}
 
@@ -37,14 +37,14 @@ record UnpackedArchive(Path home) {
 
   /** As read-only as root respects: nothing can be made in its directory for class data. */
   UnpackedArchive readOnly() throws IOException {
-    Files.createFile(home.resolve("cache"));
+    Files.createFile(root.resolve("cache"));
     return this;
   }
 
   private ProcessBuilder command(List<String> arguments) {
-    List<String> line = new ArrayList<>(List.of(home.resolve("bin/quorate").toString()));
+    List<String> line = new ArrayList<>(List.of(root.resolve("bin/quorate").toString()));
     line.addAll(arguments);
-    ProcessBuilder builder = new ProcessBuilder(line).directory(home.getParent().toFile());
+    ProcessBuilder builder = new ProcessBuilder(line).directory(root.getParent().toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_"));
     // These processes end before the optimizing compiler pays.
     builder.environment().put("QUORATE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");

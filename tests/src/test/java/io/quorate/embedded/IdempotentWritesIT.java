@@ -67,7 +67,7 @@ class IdempotentWritesIT {
       }
       Awaitility.await().atMost(TIMEOUT).until(() -> puts.get() > 200);
       for (int kill = 0; kill < KILLS; kill++) {
-        strike(cluster, kill);
+        injectFault(cluster, kill);
         long before = puts.get();
         Awaitility.await().atMost(TIMEOUT).until(() -> puts.get() > before + 200);
       }
@@ -155,7 +155,7 @@ class IdempotentWritesIT {
    * Kills the store that leads the region of the shared key. Starts it again when another store is
    * the leader.
    */
-  private static void strike(EmbeddedCluster cluster, int number) {
+  private static void injectFault(EmbeddedCluster cluster, int number) {
     int store = Awaitility.await()
         .atMost(TIMEOUT)
         .until(() -> leaderOfShared(cluster), Optional::isPresent)

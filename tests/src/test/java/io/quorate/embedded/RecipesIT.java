@@ -141,7 +141,7 @@ class RecipesIT {
     FairLock lock = new FairLock(client, name("lock"));
     AtomicInteger inside = new AtomicInteger();
     AtomicLong lastToken = new AtomicLong();
-    AtomicInteger turns = new AtomicInteger();
+    AtomicInteger acquisitions = new AtomicInteger();
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(8);
     List<Future<?>> running = new ArrayList<>();
@@ -156,18 +156,18 @@ class RecipesIT {
             assertThat(inside.incrementAndGet()).isEqualTo(1);
             // Tokens must increase with each lock holder.
             assertThat(held.fencingToken()).isGreaterThan(lastToken.getAndSet(held.fencingToken()));
-            turns.incrementAndGet();
+            acquisitions.incrementAndGet();
             inside.decrementAndGet();
             within(held.release());
           }
           within(session.end());
         }));
       }
-      Awaitility.await().atMost(TIMEOUT).until(() -> turns.get() > 40);
+      Awaitility.await().atMost(TIMEOUT).until(() -> acquisitions.get() > 40);
       // Session ids have sixteen hexadecimal digits. The first one is 0 to 7.
       disturb("lock/2", "lock/4", "lock/6");
-      int before = turns.get();
-      Awaitility.await().atMost(TIMEOUT).until(() -> turns.get() > before + 40);
+      int before = acquisitions.get();
+      Awaitility.await().atMost(TIMEOUT).until(() -> acquisitions.get() > before + 40);
       over.set(true);
       all(running);
     } finally {
@@ -263,7 +263,7 @@ class RecipesIT {
       boolean writes = i < 2;
       running.add(threads.submit(() -> {
         Session session = within(client.leases().session(LONG_TTL));
-        for (int turn = 0; turn < 15; turn++) {
+        for (int iteration = 0; iteration < 15; iteration++) {
           Held held = within(writes ? lock.write(session) : lock.read(session));
           if (writes) {
             assertThat(writers.incrementAndGet()).isEqualTo(1);
@@ -309,7 +309,7 @@ class RecipesIT {
     for (int i = 0; i < 6; i++) {
       running.add(threads.submit(() -> {
         Session session = within(client.leases().session(LONG_TTL));
-        for (int turn = 0; turn < 10; turn++) {
+        for (int iteration = 0; iteration < 10; iteration++) {
           Held held = within(semaphore.acquire(session));
           most.accumulateAndGet(inside.incrementAndGet(), Math::max);
           inside.decrementAndGet();

@@ -213,7 +213,7 @@ class UserTransactionIT {
   }
 
   @Test
-  void fiveHundredTransactionsOnOneKeyAllFinishInTurn() {
+  void fiveHundredTransactionsOnOneKeyAllFinishInOrder() {
     Bytes counter = key("app/counter");
     List<CompletableFuture<Committed<Integer>>> all = IntStream.range(0, 500)
         .mapToObj(i -> web.transact(tx -> tx.get(counter).thenApply(before -> {

@@ -137,7 +137,7 @@ class ApiLineTest {
         if (released.containsKey(type.name())) {
           parts
               .apply(type)
-              .filter(part -> !hasName(released.get(type.name()), part))
+              .filter(part -> !Releases.hasName(released.get(type.name()), part))
               .forEach(part -> added.add(type.name() + "." + part));
         }
       }
@@ -151,12 +151,6 @@ class ApiLineTest {
       file.add(new Declared(name, type, file));
       type.getMembers().forEach(member -> collect(member, name + "$", file));
     }
-  }
-
-  /** A class file has the length of each name before it, and a control character after it. */
-  private static boolean hasName(String classFile, String name) {
-    return classFile.contains((char) name.length() + name)
-        || Pattern.compile("[/$]" + name + "\\p{Cntrl}").matcher(classFile).find();
   }
 
   private static Stream<VariableTree> fields(Declared type) {

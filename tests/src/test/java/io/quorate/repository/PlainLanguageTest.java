@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -37,11 +38,12 @@ class PlainLanguageTest {
           + "|answered|unanswered|heed|heeds|stamp|stamps|stamped|restamp|floor|patience|obstacle"
           + "|vain|damage|damaged|anew|who|whoever|nobody|anybody|somebody|obey|door"
           + "|leg|legs|surroundings|hindrance|hopeless|doomed|heir|stranger|mend|litter|brisk"
-          + "|births|disbelief");
+          + "|births|disbelief|notes?|noted|turns?|walks?|walked|homes?|strip|shapes?"
+          + "|room|strike|believed?|promised|sweep|cleaning|book");
 
   private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+(?![a-z])");
 
-  /** Names that programs or files depend on, as {@code File.name}. */
+  /** Released names that no recorded signature holds, as {@code File.name}. */
   private static final Path KEPT_NAMES = Path.of("src/test/resources/kept-names.txt");
 
   /** Excluded from the check of messages: the tools for tests are not part of the product. */
@@ -72,20 +74,26 @@ class PlainLanguageTest {
   void identifiersUseStandardTerms() throws IOException {
     List<Path> sources = Sources.in("src/main/java");
     sources.addAll(Sources.in("src/test/java"));
+    Map<String, String> released = Releases.byTopLevelClass();
     Set<String> offences = new TreeSet<>();
     for (CompilationUnitTree unit : Sources.parse(sources)) {
       String file = Sources.path(unit).getFileName().toString().replace(".java", "");
+      String signatures = released.getOrDefault(
+          unit.getPackageName().toString().replace('.', '/') + "/" + file, "");
       for (Name name : declaredNames(unit)) {
-        if (WORD.matcher(name)
-            .results()
-            .anyMatch(word ->
-                PRIVATE_WORDS.matcher(word.group().toLowerCase(Locale.ROOT)).matches())) {
+        if (!Releases.hasName(signatures, name.toString())
+            && WORD.matcher(name)
+                .results()
+                .anyMatch(word ->
+                    PRIVATE_WORDS.matcher(word.group().toLowerCase(Locale.ROOT)).matches())) {
           offences.add(file + "." + name);
         }
       }
     }
-    Files.readAllLines(KEPT_NAMES).forEach(offences::remove);
-    assertThat(offences).isEmpty();
+    assertThat(offences)
+        .containsExactlyInAnyOrderElementsOf(Files.readAllLines(KEPT_NAMES).stream()
+            .filter(line -> !line.startsWith("#"))
+            .toList());
   }
 
   /** Leaves out overriding methods, whose names are given by their supertypes. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -37,5 +38,20 @@ final class Releases {
       }
     }
     return classes;
+  }
+
+  /** Same, with nested classes added to their top-level class. */
+  static Map<String, String> byTopLevelClass() throws IOException {
+    Map<String, String> classes = new HashMap<>();
+    classes()
+        .forEach((name, content) ->
+            classes.merge(name.replaceFirst("[$.].*", ""), content, String::concat));
+    return classes;
+  }
+
+  /** A class file has the length of each name before it, and a control character after it. */
+  static boolean hasName(String classFile, String name) {
+    return classFile.contains((char) name.length() + name)
+        || Pattern.compile("[/$]" + name + "\\p{Cntrl}").matcher(classFile).find();
   }
 }

@@ -54,7 +54,7 @@ class UnusedCodeTest {
     List<CompilationUnitTree> main = Sources.parse(Sources.in("src/main/java"));
     main.forEach(this::collectNames);
     Sources.parse(Sources.in("src/test/java")).forEach(this::collectNames);
-    readReleases();
+    released.putAll(Releases.byTopLevelClass());
     Set<String> apiPackages = new HashSet<>();
     main.stream()
         .filter(unit -> has(unit.getPackageAnnotations(), "Api"))
@@ -147,11 +147,5 @@ class UnusedCodeTest {
         return super.visitMemberReference(node, names);
       }
     }.scan(unit, mentioned);
-  }
-
-  private void readReleases() throws IOException {
-    Releases.classes()
-        .forEach((name, content) ->
-            released.merge(name.replaceFirst("[$.].*", ""), content, String::concat));
   }
 }

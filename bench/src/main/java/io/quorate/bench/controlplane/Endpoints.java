@@ -18,7 +18,7 @@ final class Endpoints implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 60;
 
   private final List<ManagedChannel> channels;
-  private final AtomicLong turn = new AtomicLong();
+  private final AtomicLong nextIndex = new AtomicLong();
 
   /** @param addresses host:port, with or without http:// */
   Endpoints(List<String> addresses) {
@@ -49,7 +49,9 @@ final class Endpoints implements AutoCloseable {
     CompletableFuture<A> result = new CompletableFuture<>();
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     ClientCalls.asyncUnaryCall(
-        channel(turn.getAndIncrement()).newCall(method, options), request, new StreamObserver<>() {
+        channel(nextIndex.getAndIncrement()).newCall(method, options),
+        request,
+        new StreamObserver<>() {
           @Override
           public void onNext(A response) {
             result.complete(response);

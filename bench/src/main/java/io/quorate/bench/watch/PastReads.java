@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
  */
 final class PastReads implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(50);
-  private static final int TURNS_PER_MOMENT = 20;
+  private static final int STEPS_PER_MOMENT = 20;
   private static final int KEYS_PER_READ = 100;
   /** Maximum number of recorded revisions. A short retention keeps far fewer. */
   private static final int MOMENTS_MAX = 2_000;
@@ -54,7 +54,7 @@ final class PastReads implements AutoCloseable {
   private final AtomicLong failedReads = new AtomicLong();
   private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
   private final TaskScheduler scheduler = new TaskScheduler("past-reads");
-  private long turns;
+  private long steps;
   private volatile long writtenAtCompacted;
 
   /**
@@ -100,7 +100,7 @@ final class PastReads implements AutoCloseable {
 
   private void run() {
     try {
-      turn(turns++);
+      step(steps++);
     } catch (RuntimeException e) {
       if (Futures.cause(e) instanceof QuorateException) {
         failedReads.incrementAndGet();
@@ -110,8 +110,8 @@ final class PastReads implements AutoCloseable {
     }
   }
 
-  private void turn(long turn) {
-    if (turn % TURNS_PER_MOMENT == 0 && retained.size() < MOMENTS_MAX) {
+  private void step(long step) {
+    if (step % STEPS_PER_MOMENT == 0 && retained.size() < MOMENTS_MAX) {
       remember();
     }
     // Get the compacted revision before the reads: they must already reject every revision up to

@@ -187,11 +187,11 @@ public final class SoakCommand implements Callable<Integer> {
       cluster.useFaultyNetwork();
     }
     SoakLoop.Pace pace = new SoakLoop.Pace(threads, pause, calm, soak.down(), soak.recovery());
-    SoakLoop.Changes shapes = new SoakLoop.Changes(
+    SoakLoop.Changes regionChanges = new SoakLoop.Changes(
         changes, changeKinds, changeWorkers, Duration.ofMinutes(CHANGES_MINUTES_MAX));
     return soak.runner(cluster, "soak-results.jsonl", rounds, out).run(() -> {
       SoakLoop loop = new SoakLoop(
-          cluster, keys, pace, shapes, txns, System.currentTimeMillis() * VALUES_PER_MILLI);
+          cluster, keys, pace, regionChanges, txns, System.currentTimeMillis() * VALUES_PER_MILLI);
       return seed -> {
         RoundReport report = loop.round(seed, SoakLoop.faults(seed, faults, selected));
         return new SoakRunner.Result(

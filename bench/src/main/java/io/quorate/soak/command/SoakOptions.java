@@ -1,7 +1,7 @@
 package io.quorate.soak.command;
 
 import io.quorate.cli.local.ClusterLayout;
-import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.server.InitialRegions;
 import io.quorate.soak.local.LocalClusterHost;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ final class SoakOptions {
         pds,
         basePort,
         stores,
-        new ClusterShape(splitKeys, 0, "user", 3),
+        new InitialRegions(splitKeys, 0, "user", 3),
         settings,
         servers);
   }

@@ -43,7 +43,7 @@ public final class FaultHost implements AutoCloseable {
    *
    * @return names of the affected processes
    */
-  public List<String> strike(Fault fault) {
+  public List<String> inject(Fault fault) {
     List<String> struck = switch (fault) {
       case KILL_STORE, PAUSE_STORE, POWER_CUT_STORE, STALL_STORE_DISK -> List.of(leadingStore());
       case CUT_LINK, ONE_WAY_LINK, SLOW_LINK, LOSSY_LINK -> anyLink();

@@ -114,7 +114,7 @@ public final class LeaseSoakLoop {
       Recovery recovery = new Recovery(processes, client, keys);
       for (Fault fault : pace.faults()) {
         Waits.pause(pace.down().multipliedBy(2));
-        round.strike(
+        round.inject(
             fault,
             pace.down(),
             struck -> recovery.await(pace.recovery(), fault + " of " + struck, findings));

@@ -79,7 +79,7 @@ public final class ChangeLoop implements AutoCloseable {
     SplittableRandom seeds = new SplittableRandom(seed);
     for (int number = 0; quota.wanted() > 0 && number < quota.workers(); number++) {
       SplittableRandom random = seeds.split();
-      steps.start("changes-" + number, Duration.ZERO, turn -> change(random));
+      steps.start("changes-" + number, Duration.ZERO, iteration -> change(random));
     }
   }
 

@@ -84,7 +84,7 @@ public final class DirectReadLoop implements AutoCloseable {
       }
     }
     SplittableRandom random = new SplittableRandom(seed);
-    steps.start("direct-reads", INTERVAL_MIN, turn -> {
+    steps.start("direct-reads", INTERVAL_MIN, iteration -> {
       int key = random.nextInt(keys.count());
       Bytes bytes = keys.bytes(key);
       map.owner(bytes, random)

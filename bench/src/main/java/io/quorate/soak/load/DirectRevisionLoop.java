@@ -63,7 +63,7 @@ public final class DirectRevisionLoop implements AutoCloseable {
     }
     members.forEach(member -> lines.add(new Line(member, channels.open(member))));
     Duration interval = Duration.ofNanos(Math.max(EVERY_NANOS, pause.toNanos()));
-    steps.start("direct-asks", interval, turn -> lines.forEach(Line::request));
+    steps.start("direct-asks", interval, iteration -> lines.forEach(Line::request));
   }
 
   /**

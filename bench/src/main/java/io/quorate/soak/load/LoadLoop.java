@@ -76,7 +76,7 @@ public final class LoadLoop implements AutoCloseable {
   private void start(String name, Consumer<List<Op>> step) {
     List<Op> ops = new ArrayList<>();
     recorded.add(ops);
-    steps.start(name, pause, turn -> step.accept(ops));
+    steps.start(name, pause, iteration -> step.accept(ops));
   }
 
   private void step(List<Op> ops, int region, SplittableRandom random) {

@@ -71,7 +71,7 @@ public final class MapLoop implements AutoCloseable {
     this.placement = PlacementClient.connect(
         PlacementClientConfig.defaults(Endpoint.parseList(pdAddresses), 0), channels);
     take();
-    steps.start("maps", INTERVAL, turn -> {
+    steps.start("maps", INTERVAL, iteration -> {
       try {
         take();
       } catch (PlacementException | CompletionException e) {

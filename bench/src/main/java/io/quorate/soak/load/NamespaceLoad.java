@@ -36,8 +36,8 @@ public final class NamespaceLoad implements AutoCloseable {
   private static final Bytes PLAIN = utf8("a");
   private static final Bytes SPLIT = utf8("m");
   private static final Bytes LEASED = utf8("z");
-  private static final int TURNS_PER_NAMESPACE = 40;
-  private static final int TURNS_PER_CHANGE = 8;
+  private static final int STEPS_PER_NAMESPACE = 40;
+  private static final int STEPS_PER_CHANGE = 8;
   private static final long LEASE_SECONDS = 3_600;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -66,10 +66,10 @@ public final class NamespaceLoad implements AutoCloseable {
     try (QuorateClient client = operator.namespace(name);
         BlockingWatch watch = client.blocking().watch(KeyRange.ALL, WatchOptions.DEFAULT)) {
       require("keys of a new namespace", keys(client), List.of());
-      for (int turn = 1; turn <= TURNS_PER_NAMESPACE && !closed; turn++) {
-        writeAndCheck(client, watch, turn, utf8(name + "/" + generation + "/" + turn));
+      for (int iteration = 1; iteration <= STEPS_PER_NAMESPACE && !closed; iteration++) {
+        writeAndCheck(client, watch, iteration, utf8(name + "/" + generation + "/" + iteration));
         counts.merge("turns", 1L, Long::sum);
-        if (turn % TURNS_PER_CHANGE == 0) {
+        if (iteration % STEPS_PER_CHANGE == 0) {
           change("splits_and_merges_ordered", () -> splitOrMerge(client.placement()));
         }
         steps.park(PAUSE);

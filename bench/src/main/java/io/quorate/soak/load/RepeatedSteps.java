@@ -24,9 +24,9 @@ public final class RepeatedSteps {
   public void start(String name, Duration pause, IntConsumer step) {
     Thread thread = DaemonThreads.unstarted(
         () -> {
-          for (int turn = 0; !stopped; turn++) {
+          for (int iteration = 0; !stopped; iteration++) {
             try {
-              step.accept(turn);
+              step.accept(iteration);
             } catch (RuntimeException e) {
               failures.add(name + ": " + e);
             }

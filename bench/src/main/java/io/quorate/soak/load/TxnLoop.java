@@ -137,7 +137,7 @@ public final class TxnLoop implements AutoCloseable {
   private void start(String name, Consumer<TxnRecord> loop) {
     TxnRecord record = new TxnRecord(ids);
     records.add(record);
-    threads.start(name, Duration.ZERO, turn -> {
+    threads.start(name, Duration.ZERO, iteration -> {
       if (ids.get() >= ROUND_MAX) {
         threads.park(POLL_INTERVAL);
         return;

@@ -5,7 +5,7 @@ import io.quorate.cli.local.ClusterLayout;
 import io.quorate.cli.local.ClusterWatchLoop;
 import io.quorate.cli.local.HealthPage;
 import io.quorate.cli.local.JavaCommand;
-import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.server.InitialRegions;
 import io.quorate.soak.fault.LoopDisks;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.network.FaultyNetwork;
@@ -64,7 +64,7 @@ public final class LocalClusterHost implements Processes {
             pds,
             basePort,
             stores,
-            new ClusterShape(splitKeys, 0, "user", 3),
+            new InitialRegions(splitKeys, 0, "user", 3),
             settings,
             /* servers= */ false));
   }

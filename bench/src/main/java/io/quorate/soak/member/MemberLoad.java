@@ -36,12 +36,12 @@ final class MemberLoad {
       this.prefix = prefix;
     }
 
-    void put(int turn) {
-      ByteString key = ByteString.copyFromUtf8(prefix + turn);
+    void put(int iteration) {
+      ByteString key = ByteString.copyFromUtf8(prefix + iteration);
       List<Integer> all = addresses.get();
       try {
         endpoints
-            .kv(all.get(turn % all.size()), PUT_TIMEOUT)
+            .kv(all.get(iteration % all.size()), PUT_TIMEOUT)
             .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
       } catch (StatusRuntimeException unknownOutcome) {
         return;

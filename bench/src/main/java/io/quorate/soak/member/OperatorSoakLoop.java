@@ -105,7 +105,7 @@ public final class OperatorSoakLoop implements AutoCloseable {
     RepeatedSteps killer = new RepeatedSteps();
     Random ofKiller = new Random(random.nextLong());
     AtomicLong kills = new AtomicLong();
-    killer.start("soak-killer", Duration.ZERO, turn -> {
+    killer.start("soak-killer", Duration.ZERO, iteration -> {
       killer.park(Duration.ofMillis(ofKiller.nextLong(KILL_PAUSE_MAX.toMillis())));
       if (!killer.isStopped() && operator.killOneMore(ofKiller, limits.down())) {
         kills.incrementAndGet();

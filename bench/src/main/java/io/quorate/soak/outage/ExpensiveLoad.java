@@ -30,7 +30,8 @@ public final class ExpensiveLoad implements AutoCloseable {
     LargeRangeClient ranges = new LargeRangeClient(channels, counts);
     for (int reader = 0; reader < pace.readers(); reader++) {
       int first = reader;
-      steps.start("large-ranges-" + reader, RANGE_PAUSE, turn -> ranges.step(first + turn));
+      steps.start(
+          "large-ranges-" + reader, RANGE_PAUSE, iteration -> ranges.step(first + iteration));
     }
     StalledWatchers watchers = new StalledWatchers(channels, pace.watchers(), counts);
     steps.start("stalled-watchers", WATCH_PAUSE, watchers::step);

@@ -66,11 +66,11 @@ final class JsonClient {
   }
 
   /** Puts the key once. Starts the watch after an acknowledged put, unless it is running. */
-  void step(int turn) {
+  void step(int iteration) {
     try {
       PutRequest put = PutRequest.newBuilder()
           .setKey(key)
-          .setValue(ByteString.copyFromUtf8("v" + turn))
+          .setValue(ByteString.copyFromUtf8("v" + iteration))
           .build();
       HttpResponse<String> response = http.send(
           post("/v3/kv/put", put).timeout(REQUEST_TIMEOUT).build(),

@@ -28,14 +28,14 @@ final class LargeRangeClient {
   /**
    * Sends one range request to the store of that turn. Every fourth request also reads the values.
    */
-  void step(int turn) {
+  void step(int iteration) {
     RangeRequest all = RangeRequest.newBuilder()
         .setKey(ZERO)
         .setRangeEnd(ZERO)
-        .setKeysOnly(turn % 4 != 0)
+        .setKeysOnly(iteration % 4 != 0)
         .build();
     try {
-      RangeResponse range = KVGrpc.newBlockingStub(stores.get(turn % stores.size()))
+      RangeResponse range = KVGrpc.newBlockingStub(stores.get(iteration % stores.size()))
           .withDeadlineAfter(REQUEST_SECONDS, TimeUnit.SECONDS)
           .range(all);
       counts.add("large_ranges", 1);

@@ -50,8 +50,8 @@ final class OutageFaults {
     this.pace = pace;
     this.log = log;
     this.random = new Random(seed);
-    steps.start("silent-connections", POLL_INTERVAL, turn -> silence());
-    steps.start("full-disks", Duration.ZERO, turn -> fill());
+    steps.start("silent-connections", POLL_INTERVAL, iteration -> silence());
+    steps.start("full-disks", Duration.ZERO, iteration -> fill());
   }
 
   private void silence() {

@@ -38,14 +38,14 @@ final class PutStorm {
   }
 
   /** Puts all keys at once to the store of that turn, and waits for the responses. */
-  void step(int turn) {
-    KVGrpc.KVFutureStub stub = KVGrpc.newFutureStub(stores.get(turn % stores.size()))
+  void step(int iteration) {
+    KVGrpc.KVFutureStub stub = KVGrpc.newFutureStub(stores.get(iteration % stores.size()))
         .withDeadlineAfter(REQUEST_SECONDS, TimeUnit.SECONDS);
     byte[] value = new byte[VALUE_BYTES];
     List<ListenableFuture<PutResponse>> puts = new ArrayList<>();
     for (int number = 0; number < KEYS; number++) {
       // Random values cannot be compressed, so they use their full size on disk.
-      new SplittableRandom(turn * (long) KEYS + number).nextBytes(value);
+      new SplittableRandom(iteration * (long) KEYS + number).nextBytes(value);
       puts.add(stub.put(PutRequest.newBuilder()
           .setKey(key(number))
           .setValue(ByteString.copyFrom(value))

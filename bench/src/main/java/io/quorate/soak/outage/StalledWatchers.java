@@ -28,8 +28,8 @@ final class StalledWatchers {
   }
 
   /** Opens new watches until the wanted number is reached. */
-  void step(int turn) {
-    for (int at = turn; open.get() < wanted; at++) {
+  void step(int iteration) {
+    for (int at = iteration; open.get() < wanted; at++) {
       open.incrementAndGet();
       counts.add("stalled_watches", 1);
       WatchGrpc.newStub(stores.get(at % stores.size())).watch(new Stalled());

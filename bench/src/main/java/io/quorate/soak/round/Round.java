@@ -48,9 +48,9 @@ public final class Round implements AutoCloseable {
    * @param recovery receives the names of the affected processes, and returns when the cluster has
    *     recovered
    */
-  public void strike(Fault fault, Duration down, Consumer<List<String>> recovery) {
+  public void inject(Fault fault, Duration down, Consumer<List<String>> recovery) {
     disturb(host -> {
-      List<String> struck = host.strike(fault);
+      List<String> struck = host.inject(fault);
       Waits.pause(down);
       host.heal(fault, struck);
       recovery.accept(struck);

@@ -41,17 +41,17 @@ final class WatchHistoryCheck {
         byKey.computeIfAbsent(one.key(), key -> new ArrayList<>()).add(one);
       }
     }
-    List<CompletableFuture<Void>> walks = new ArrayList<>();
+    List<CompletableFuture<Void>> scans = new ArrayList<>();
     byKey.forEach(
-        (key, received) -> walks.add(walk(key, received, received.size() - 1, start, end)));
-    walks.forEach(CompletableFuture::join);
+        (key, received) -> scans.add(scan(key, received, received.size() - 1, start, end)));
+    scans.forEach(CompletableFuture::join);
   }
 
   /**
    * Compares the key at the revision with the event at this index, and then continues with the
    * previous event.
    */
-  private CompletableFuture<Void> walk(
+  private CompletableFuture<Void> scan(
       Bytes key, List<Received> received, int place, long start, long at) {
     return state(key, at).thenCompose(state -> {
       if (place < 0) {
@@ -75,7 +75,7 @@ final class WatchHistoryCheck {
       }
       return event.revision() <= start
           ? CompletableFuture.completedFuture(null)
-          : walk(key, received, place - 1, start, event.revision() - 1);
+          : scan(key, received, place - 1, start, event.revision() - 1);
     });
   }
 

@@ -107,7 +107,9 @@ public final class WatchSoakLoop {
           watchByEtcd(stores, 1, start, watchers, random),
           watchByEtcd(stores, WATCHES_PER_STREAM, start, watchers, random));
       progress.start(
-          "progress-requests", PROGRESS_PAUSE, turn -> watchers.forEach(Watcher::requestProgress));
+          "progress-requests",
+          PROGRESS_PAUSE,
+          iteration -> watchers.forEach(Watcher::requestProgress));
       write(writer, seed, pace, findings);
       long end = newest(writer, pace.timeout());
       findings.expect(
@@ -205,7 +207,7 @@ public final class WatchSoakLoop {
     RepeatedSteps writers = new RepeatedSteps();
     for (int i = 0; i < pace.writers(); i++) {
       Random own = new Random(seed * 31 + i);
-      writers.start("soak-writer-" + i, Duration.ZERO, turn -> write(client, own, writes));
+      writers.start("soak-writer-" + i, Duration.ZERO, iteration -> write(client, own, writes));
     }
     ChangeLoop.Quota quota = new ChangeLoop.Quota(
         pace.changes().isEmpty() ? 0 : CHANGES_MAX,
@@ -217,7 +219,7 @@ public final class WatchSoakLoop {
         processes, seed, quota, RegionChangeGenerator.of(keys), pace.timeout(), findings)) {
       for (Fault fault : pace.faults()) {
         Waits.pause(pace.length().dividedBy(pace.faults().size() + 1));
-        round.strike(fault, pace.down(), struck -> {});
+        round.inject(fault, pace.down(), struck -> {});
       }
       Waits.pause(Duration.ofNanos(end - System.nanoTime()));
     } finally {

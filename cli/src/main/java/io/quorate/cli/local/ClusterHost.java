@@ -93,7 +93,7 @@ public record ClusterHost(Path directory) {
         + "data-dir="
         + ConfigLine.escape(process(layout.pdName(member)).dataDirectory().toString()) + "\n"
         + "bootstrap-stores=" + layout.bootstrapStores() + "\n"
-        + layout.shape().encode()
+        + layout.initialRegions().encode()
         + layout.pdSettings();
   }
 
@@ -107,7 +107,11 @@ public record ClusterHost(Path directory) {
         + layout.storeSettings();
   }
 
-  /** @param server number of its ports */
+  /**
+   * Returns the configuration file of a server.
+   *
+   * @param server number of its ports
+   */
   public String serverConfig(ClusterLayout layout, String name, int server, String initialCluster) {
     return "name=" + name + "\n"
         + "listen-client-urls=http://" + layout.storeAddress(server) + "\n"
@@ -115,7 +119,7 @@ public record ClusterHost(Path directory) {
         + "metrics-listen=" + layout.storeMetrics(server) + "\n"
         + "initial-cluster=" + initialCluster + "\n"
         + "data-dir=" + ConfigLine.escape(process(name).dataDirectory().toString()) + "\n"
-        + layout.shape().encode() + layout.pdSettings() + layout.storeSettings();
+        + layout.initialRegions().encode() + layout.pdSettings() + layout.storeSettings();
   }
 
   /** Starts the processes that are not running. */

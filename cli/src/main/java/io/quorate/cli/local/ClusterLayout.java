@@ -1,6 +1,6 @@
 package io.quorate.cli.local;
 
-import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.server.InitialRegions;
 import io.quorate.cli.text.ConfigLine;
 import io.quorate.embedded.PortPlan;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * @param pds number of placement drivers: 1, 3 or 5
  * @param basePort client port of the first store
  * @param bootstrapStores number of stores that had to join before the first regions were created
- * @param shape initial regions and replicas
+ * @param initialRegions initial regions and replicas
  * @param settings additional options of its processes, written to their configuration files at
  *     creation: {@code pd.NAME} for placement drivers, {@code store.NAME} for stores
  * @param servers whether each store runs in a server, the first ones together with the placement
@@ -35,7 +35,7 @@ public record ClusterLayout(
     int pds,
     int basePort,
     int bootstrapStores,
-    ClusterShape shape,
+    InitialRegions initialRegions,
     Map<String, String> settings,
     boolean servers) {
   static final String FILE = "cluster.properties";
@@ -44,8 +44,9 @@ public record ClusterLayout(
   private static final String STORE = "store.";
   private static final String KEY = "cluster-key";
 
-  ClusterLayout(int stores, int pds, int basePort, int bootstrapStores, ClusterShape shape) {
-    this(stores, pds, basePort, bootstrapStores, shape, Map.of(), /* servers= */ false);
+  ClusterLayout(
+      int stores, int pds, int basePort, int bootstrapStores, InitialRegions initialRegions) {
+    this(stores, pds, basePort, bootstrapStores, initialRegions, Map.of(), /* servers= */ false);
   }
 
   public ClusterLayout {
@@ -85,7 +86,8 @@ public record ClusterLayout(
   }
 
   ClusterLayout withStores(int more) {
-    return new ClusterLayout(more, pds, basePort, bootstrapStores, shape, settings, servers);
+    return new ClusterLayout(
+        more, pds, basePort, bootstrapStores, initialRegions, settings, servers);
   }
 
   /** Returns the additional lines of a placement driver's configuration. */
@@ -184,7 +186,7 @@ public record ClusterLayout(
         + "base-port=" + basePort + "\n"
         + "bootstrap-stores=" + bootstrapStores + "\n"
         + (servers ? "servers=true\n" : "")
-        + shape.encode()
+        + initialRegions.encode()
         + settings.entrySet().stream()
             .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n")
             .collect(Collectors.joining());
@@ -207,7 +209,7 @@ public record ClusterLayout(
         number(fields, "pds"),
         number(fields, "base-port"),
         number(fields, "bootstrap-stores"),
-        ClusterShape.decode(fields),
+        InitialRegions.decode(fields),
         fields.stringPropertyNames().stream()
             .filter(name -> name.startsWith(PD) || name.startsWith(STORE))
             .collect(Collectors.toMap(name -> name, fields::getProperty)),

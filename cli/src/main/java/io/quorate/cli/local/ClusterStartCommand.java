@@ -113,7 +113,7 @@ final class ClusterStartCommand implements Callable<Integer> {
           pds == null ? 1 : pds,
           basePort == null ? 2379 : basePort,
           count,
-          fresh.shape(),
+          fresh.initialRegions(),
           settings,
           servers);
     }

@@ -96,8 +96,8 @@ public final class DevCommand implements Callable<Integer> {
         .stores(stores)
         .pds(pds)
         .ports(port == 0 ? PortPlan.anyFree() : new PortPlan(port))
-        .splitKeys(fresh.shape().keys())
-        .replicas(fresh.shape().replicas())
+        .splitKeys(fresh.initialRegions().keys())
+        .replicas(fresh.initialRegions().replicas())
         .storeMeters(() -> new ProcessMeters().registry())
         .configureStores(config -> config
             .withBounds(

@@ -48,7 +48,7 @@ public record JavaCommand(List<String> prefix) {
     Optional<Path> launcher = Optional.ofNullable(System.getProperty("quorate.launcher"))
         .map(Path::of)
         .or(() -> Optional.ofNullable(System.getProperty("quorate.home"))
-            .map(home -> Path.of(home, "quorate")))
+            .map(directory -> Path.of(directory, "quorate")))
         .filter(Files::isExecutable);
     if (launcher.isPresent()) {
       prefix.add(launcher.get().toString());

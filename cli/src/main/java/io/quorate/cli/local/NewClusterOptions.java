@@ -1,9 +1,9 @@
 package io.quorate.cli.local;
 
-import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.server.InitialRegionOptions;
+import io.quorate.cli.server.InitialRegions;
 import io.quorate.cli.server.KeyOptions;
 import io.quorate.cli.server.RetentionOptions;
-import io.quorate.cli.server.ShapeOptions;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** Options of commands that start a whole cluster. Filled in by picocli. */
 final class NewClusterOptions {
   @Mixin
-  private ShapeOptions shape = new ShapeOptions();
+  private InitialRegionOptions initialRegions = new InitialRegionOptions();
 
   @Mixin
   private RetentionOptions retention = new RetentionOptions();
@@ -26,8 +26,8 @@ final class NewClusterOptions {
       description = "Maximum time to wait until the cluster is ready. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ZERO;
 
-  ClusterShape shape() {
-    return shape.shape();
+  InitialRegions initialRegions() {
+    return initialRegions.initialRegions();
   }
 
   RetentionOptions retention() {

@@ -35,7 +35,7 @@ final class PlacementOptions {
   private RetentionOptions retention = new RetentionOptions();
 
   @Mixin
-  private ShapeOptions shape = new ShapeOptions();
+  private InitialRegionOptions initialRegions = new InitialRegionOptions();
 
   long backendQuota() {
     return backendQuota;
@@ -57,7 +57,10 @@ final class PlacementOptions {
         .withRaftSilence(raft.silence())
         .withTracer(ConfiguredTracer.get())
         .withTimings(raft.electionTimeout(), config.tick())
-        .withBootstrap(bootstrapStores, shape.shape().keys(), shape.shape().replicas());
+        .withBootstrap(
+            bootstrapStores,
+            initialRegions.initialRegions().keys(),
+            initialRegions.initialRegions().replicas());
   }
 
   /** As in etcd, a negative number means no quota. */

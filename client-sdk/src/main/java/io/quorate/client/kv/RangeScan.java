@@ -119,13 +119,13 @@ public final class RangeScan {
           : fetch(only.range(), options);
     }
     // To merge parts by value, the values are needed.
-    boolean strip = options.keysOnly() && options.target() == SortTarget.VALUE;
-    RangeOptions how = strip ? options.withValues() : options;
+    boolean dropValues = options.keysOnly() && options.target() == SortTarget.VALUE;
+    RangeOptions how = dropValues ? options.withValues() : options;
     CompletableFuture<RangeResult> result = how.revision() > 0
         ? readAt(pieces, how)
         : revision(pieces, how)
             .thenCompose(revision -> readAt(pieces, how.at(revision).withBelowCompacted()));
-    return strip ? result.thenApply(RangeMerge::withoutValues) : result;
+    return dropValues ? result.thenApply(RangeMerge::withoutValues) : result;
   }
 
   /**
@@ -146,18 +146,18 @@ public final class RangeScan {
 
   private CompletableFuture<RangeResult> readAt(List<Piece> pieces, RangeOptions at) {
     if (at.limit() > 0 && at.target() == SortTarget.KEY && !at.countOnly()) {
-      List<Piece> walk = new ArrayList<>(pieces);
+      List<Piece> remaining = new ArrayList<>(pieces);
       if (at.order() == SortOrder.DESCENDING) {
-        Collections.reverse(walk);
+        Collections.reverse(remaining);
       }
-      return new Walk(walk, at).from(0, at.limit());
+      return new Pass(remaining, at).from(0, at.limit());
     }
     return each(pieces.size(), i -> fetch(pieces.get(i).range(), at))
         .thenApply(parts -> RangeMerge.merge(at.revision(), parts, at));
   }
 
   /** Reads one region after the other, in the requested order, until the limit is reached. */
-  private final class Walk {
+  private final class Pass {
     private final List<Piece> pieces;
     private final RangeOptions at;
     private final List<RangeResult> parts = new ArrayList<>();
@@ -165,7 +165,7 @@ public final class RangeScan {
     /** The first keys and the counts of some regions, by their positions. */
     private final Map<Integer, CompletableFuture<RangeResult>> ahead = new HashMap<>();
 
-    Walk(List<Piece> pieces, RangeOptions at) {
+    Pass(List<Piece> pieces, RangeOptions at) {
       this.pieces = pieces;
       this.at = at;
       int regionsAhead =

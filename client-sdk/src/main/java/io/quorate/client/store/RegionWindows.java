@@ -72,12 +72,12 @@ final class RegionWindows {
       return false;
     }
     Window window = windows.computeIfAbsent(call.regionId(), Window::new);
-    if (window.waiting() == 0 && hasRoom(window)) {
+    if (window.waiting() == 0 && hasCapacity(window)) {
       admit(window, call);
       return false;
     }
     call.servedBefore = window.queueLimit.served();
-    if (call.hadItsTurn) {
+    if (call.dequeued) {
       window.retries.add(call);
     } else if (window.queueLimit.admits(window.waiting(), call.deadlineNanos() - now, now)) {
       window.held.add(call);
@@ -94,12 +94,12 @@ final class RegionWindows {
   boolean isOverloaded(StoreCall call, long now) {
     Window window = windows.get(call.regionId());
     return window != null
-        && !call.hadItsTurn
+        && !call.dequeued
         && window.queueLimit.appliesTo(call.deadlineNanos() - now, now)
         && !call.isUrgent();
   }
 
-  private boolean hasRoom(Window window) {
+  private boolean hasCapacity(Window window) {
     return window.bytes < WINDOW_BYTES
         && window.limit.admits(window.requests)
         && (window.requests < ConcurrencyLimit.MIN || storeLimit.admits(storeRequests));
@@ -115,7 +115,7 @@ final class RegionWindows {
     window.requests++;
     window.bytes += call.bytes;
     call.window = window;
-    call.hadItsTurn = true;
+    call.dequeued = true;
     send.accept(call);
   }
 
@@ -142,7 +142,7 @@ final class RegionWindows {
     long latency = now - call.sinceNanos;
     storeLimit.onEnded(latency, call.timeoutNanos);
     window.limit.onEnded(latency, call.timeoutNanos);
-    while (hasRoom(window) && window.waiting() > 0) {
+    while (hasCapacity(window) && window.waiting() > 0) {
       StoreCall next = (window.retries.isEmpty() ? window.held : window.retries).remove();
       long waited = now - next.sinceNanos;
       long left = next.deadlineNanos() - now;

@@ -35,7 +35,7 @@ public abstract class StoreCall {
   long timeoutNanos;
 
   /** Whether an attempt has left the queue of a window, so that the next one is a retry. */
-  boolean hadItsTurn;
+  boolean dequeued;
 
   /** Requests that the window had taken from its queue when this attempt arrived. */
   long servedBefore;

@@ -164,7 +164,7 @@ public final class LockResolver {
    * @param since start revision of the transaction's first run
    * @param self id of the run that will lock the key
    */
-  CompletableFuture<Void> awaitTurn(
+  CompletableFuture<Void> awaitRelease(
       Bytes key, boolean writes, long since, Bytes self, long deadlineNanos) {
     Wait wait = new Wait(KeyRange.single(key), writes, since, self, TIMEOUT_MILLIS);
     return awaitFree(wait, List.of(), 0, deadlineNanos);

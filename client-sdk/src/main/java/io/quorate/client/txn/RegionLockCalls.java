@@ -121,7 +121,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
 
   @Override
   public CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
-    return turn(request.span(), request.message().toBuilder(), deadlineNanos)
+    return awaitRelease(request.span(), request.message().toBuilder(), deadlineNanos)
         .thenApply(LockWaitResponse::getFree);
   }
 
@@ -229,7 +229,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
 
   @Override
   public CompletableFuture<Waited> await(Wait wait, long deadlineNanos) {
-    return turn(
+    return awaitRelease(
             wait.range(),
             LockWaitRequest.newBuilder()
                 .setPatienceMs((int) wait.patienceMillis())
@@ -244,14 +244,14 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
 
   @Override
   public CompletableFuture<Void> giveBack(Bytes key, Bytes self, long deadlineNanos) {
-    return turn(
+    return awaitRelease(
             KeyRange.single(key),
             LockWaitRequest.newBuilder().setTxnId(self.toByteString()).setOver(true),
             deadlineNanos)
         .thenAccept(response -> {});
   }
 
-  private CompletableFuture<LockWaitResponse> turn(
+  private CompletableFuture<LockWaitResponse> awaitRelease(
       KeyRange range, LockWaitRequest.Builder request, long deadlineNanos) {
     LockWaitRequest body = request.setRange(Wire.range(range)).build();
     return sender.request(

@@ -69,7 +69,7 @@ record RetryBackoff(
         : requests.pause(TimeUnit.MILLISECONDS.toNanos(pause));
     return ready
         .thenCompose(done -> next.reserved().isEmpty()
-            ? awaitTurns(next, met, deadlineNanos)
+            ? awaitContendedKeys(next, met, deadlineNanos)
             : awaitReservation(failed, next, met, deadlineNanos))
         .thenApply(done -> {
           if (deadlineNanos - System.nanoTime() <= 0) {
@@ -89,7 +89,7 @@ record RetryBackoff(
         + failed.number() + " attempts; last: " + last.why());
   }
 
-  private CompletableFuture<Void> awaitTurns(
+  private CompletableFuture<Void> awaitContendedKeys(
       Attempt next, ConflictException met, long deadlineNanos) {
     List<ForeignLock> wide = met.conflict().inTheWay().stream()
         .filter(lock -> !lock.range().isSingle())
@@ -97,8 +97,8 @@ record RetryBackoff(
     CompletableFuture<Void> ready =
         awaitGone(wide, deadlineNanos).thenCompose(done -> awaitLatches(next, met, deadlineNanos));
     for (Map.Entry<Bytes, Boolean> key : next.contended().entrySet()) {
-      ready = ready.thenCompose(done ->
-          resolver.awaitTurn(key.getKey(), key.getValue(), next.since(), next.id(), deadlineNanos));
+      ready = ready.thenCompose(done -> resolver.awaitRelease(
+          key.getKey(), key.getValue(), next.since(), next.id(), deadlineNanos));
     }
     return ready;
   }

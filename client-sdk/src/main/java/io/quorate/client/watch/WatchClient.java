@@ -136,8 +136,8 @@ public final class WatchClient implements AutoCloseable {
   }
 
   /** Called when a store has responded to the session, or it has ended. */
-  void endTurn(WatchSession session) {
-    starts.endTurn(session);
+  void onStarted(WatchSession session) {
+    starts.onStarted(session);
   }
 
   /**
@@ -265,7 +265,7 @@ public final class WatchClient implements AutoCloseable {
     bufferedBytes.addAndGet(-keptByIt);
     sessions.remove(session);
     touched.remove(session);
-    endTurn(session);
+    onStarted(session);
   }
 
   /**

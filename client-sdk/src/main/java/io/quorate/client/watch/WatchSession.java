@@ -194,7 +194,7 @@ final class WatchSession implements Watch {
   void onResponse(RegionWatch regionWatch, WatchResponse response) {
     if (!responded) {
       responded = true;
-      client.endTurn(this);
+      client.onStarted(this);
     }
     for (ByteString event : response.getEventsList()) {
       WatchMerge.Entry entry = client.decoder().decode(event);

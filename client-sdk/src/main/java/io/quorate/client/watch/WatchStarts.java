@@ -72,7 +72,7 @@ final class WatchStarts<W> {
   }
 
   /** Called when a store has responded to the watch, or it has ended. */
-  synchronized void endTurn(W watch) {
+  synchronized void onStarted(W watch) {
     starting.remove(watch);
     schedule();
   }

@@ -166,7 +166,7 @@ class PlacementClientIT {
   }
 
   @Test
-  void anOracleThatForgotIsNotBelieved() {
+  void anOracleThatForgotIsRejected() {
     client.oracle().observe(1000);
     CompletableFuture<OracleState> pending = client.oracle().current();
     assertThatThrownBy(pending::join)
@@ -176,7 +176,7 @@ class PlacementClientIT {
   }
 
   @Test
-  void anOlderTermIsNotBelieved() {
+  void anOlderTermIsRejected() {
     assertThat(client.oracle().current().join().term()).isEqualTo(5);
     lead(first, 3);
     CompletableFuture<OracleState> pending = client.oracle().current();

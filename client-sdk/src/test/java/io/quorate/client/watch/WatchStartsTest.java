@@ -22,7 +22,7 @@ class WatchStartsTest {
     add(WINDOW + 3);
     assertThat(starts.withdraw(WINDOW)).isTrue();
     assertThat(starts.withdraw(0)).isFalse();
-    starts.endTurn(0);
+    starts.onStarted(0);
 
     assertThat(begun).hasSize(WINDOW + 1).endsWith(WINDOW + 1);
   }

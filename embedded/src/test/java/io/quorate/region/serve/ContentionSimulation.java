@@ -167,7 +167,7 @@ class ContentionSimulation {
         splitKeys.add(key(region * keys / regions));
       }
       while (cluster.groups.size() < regions) {
-        cluster.cut(cluster.first.id(), splitKeys);
+        cluster.split(cluster.first.id(), splitKeys);
         scheduler.runFor(200 * MILLISECOND);
         cluster.electMissing();
         scheduler.runFor(50 * MILLISECOND);

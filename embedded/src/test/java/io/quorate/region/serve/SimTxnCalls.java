@@ -150,7 +150,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
 
   private CompletableFuture<List<KeyValue>> read(Scan scan, List<Bytes> past, int tries) {
     List<CompletableFuture<List<KeyValue>>> all = new ArrayList<>();
-    for (KeyRange piece : cut(scan.range())) {
+    for (KeyRange piece : split(scan.range())) {
       RangeRequest.Builder body =
           RangeRequest.newBuilder().setRange(Wire.range(piece)).setRevision(scan.revision());
       Request.Builder request = Request.newBuilder().setRange(body);
@@ -199,7 +199,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return System.nanoTime() + 3_600_000_000_000L;
   }
 
-  private List<KeyRange> cut(KeyRange range) {
+  private List<KeyRange> split(KeyRange range) {
     List<KeyRange> pieces = new ArrayList<>();
     Bytes at = range.start();
     while (true) {
@@ -215,7 +215,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
 
   @Override
   public CompletableFuture<List<RoutingTable.Piece>> pieces(KeyRange range, long deadlineNanos) {
-    return CompletableFuture.completedFuture(cut(range).stream()
+    return CompletableFuture.completedFuture(split(range).stream()
         .map(piece -> new RoutingTable.Piece(piece, route(piece.start())))
         .toList());
   }
@@ -391,7 +391,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
       TransactionId id, PrimaryState state, List<KeyRange> ranges, long deadlineNanos) {
     CompletableFuture<Integer> released = CompletableFuture.completedFuture(0);
     for (KeyRange range : ranges) {
-      for (KeyRange piece : cut(range)) {
+      for (KeyRange piece : split(range)) {
         released =
             released.thenCombine(resolvePiece(id, state, piece, deadlineNanos), Integer::sum);
       }

@@ -198,7 +198,7 @@ class TxnBothWaysSimulation {
       cluster.electMissing();
       scheduler.runFor(SECOND / 10);
       for (int i = 0; cluster.groups.size() < 2 && i < 50; i++) {
-        cluster.cut(cluster.first.id(), List.of(cluster.prefix.concat(Bytes.utf8("m"))));
+        cluster.split(cluster.first.id(), List.of(cluster.prefix.concat(Bytes.utf8("m"))));
         scheduler.runFor(SECOND / 5);
         cluster.electMissing();
         scheduler.runFor(SECOND / 20);

@@ -96,7 +96,7 @@ class TxnSimulation {
     private final SimOracle oracle;
     private final SimRegions cluster;
     private final boolean bad;
-    private final boolean shapes;
+    private final boolean changesRegions;
     private final int clients;
     private final int each;
     private final List<SeenTxn> history = new ArrayList<>();
@@ -106,11 +106,11 @@ class TxnSimulation {
     private boolean over;
     private boolean scans;
 
-    Run(long seed, int clients, int each, boolean bad, boolean shapes) {
+    Run(long seed, int clients, int each, boolean bad, boolean changesRegions) {
       this.clients = clients;
       this.each = each;
       this.bad = bad;
-      this.shapes = shapes;
+      this.changesRegions = changesRegions;
       scheduler = new SimScheduler(seed);
       oracle = new SimOracle(scheduler, bad ? 0.02 : 0, 2 * MILLISECOND);
       cluster = new SimRegions(
@@ -135,9 +135,9 @@ class TxnSimulation {
         scheduler.after(scheduler.pick(0, 20 * MILLISECOND), () -> client.next(each));
       }
       if (bad) {
-        scheduler.after(scheduler.pick(0, SECOND / 4), this::strike);
+        scheduler.after(scheduler.pick(0, SECOND / 4), this::injectFault);
       }
-      if (shapes) {
+      if (changesRegions) {
         scheduler.after(scheduler.pick(0, SECOND / 4), this::reshape);
       }
       scheduler.runUntil(() -> busy == 0, 20 * SECOND);
@@ -148,7 +148,7 @@ class TxnSimulation {
 
     private void splitInTwo() {
       for (int i = 0; cluster.groups.size() < 2 && i < 50; i++) {
-        cluster.cut(cluster.first.id(), List.of(key("m")));
+        cluster.split(cluster.first.id(), List.of(key("m")));
         scheduler.runFor(SECOND / 5);
         cluster.electMissing();
         scheduler.runFor(SECOND / 20);
@@ -156,7 +156,7 @@ class TxnSimulation {
       assertThat(cluster.groups).hasSizeGreaterThanOrEqualTo(2);
     }
 
-    private void strike() {
+    private void injectFault() {
       if (over) {
         return;
       }
@@ -182,7 +182,7 @@ class TxnSimulation {
           scheduler.after(SECOND / 10, cluster::electMissing);
         }
       }
-      scheduler.after(scheduler.pick(SECOND / 50, SECOND / 2), this::strike);
+      scheduler.after(scheduler.pick(SECOND / 50, SECOND / 2), this::injectFault);
     }
 
     private void reshape() {
@@ -192,7 +192,7 @@ class TxnSimulation {
       String at = KEYS.get(scheduler.random().nextInt(KEYS.size()));
       RegionDescriptor region = cluster.freshest(key(at));
       if (scheduler.chance(0.5)) {
-        cluster.cut(region.id(), List.of(key(at + (scheduler.chance(0.5) ? "" : "0"))));
+        cluster.split(region.id(), List.of(key(at + (scheduler.chance(0.5) ? "" : "0"))));
       } else {
         cluster.join(region.id());
       }

@@ -46,14 +46,14 @@ public final class FairShareInterceptor implements ServerInterceptor {
     this.starts = starts;
   }
 
-  public static boolean takesTurns(MethodDescriptor<?, ?> method) {
+  public static boolean isQueued(MethodDescriptor<?, ?> method) {
     return METHODS.contains(method.getFullMethodName());
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!takesTurns(call.getMethodDescriptor())) {
+    if (!isQueued(call.getMethodDescriptor())) {
       return next.startCall(call, headers);
     }
     String client =
@@ -61,7 +61,7 @@ public final class FairShareInterceptor implements ServerInterceptor {
             ? from.getHostString() + ":" + from.getPort()
             : "JSON";
     Counted<Q, A> counted = new Counted<>(call);
-    return new Turn<>(
+    return new QueuedCall<>(
         counted, tenants.of(Callers.current(), client), next.startCall(counted, headers));
   }
 
@@ -97,7 +97,7 @@ public final class FairShareInterceptor implements ServerInterceptor {
   }
 
   /** Delays the end of the request, at which a service starts a unary call. */
-  private final class Turn<Q> extends SimpleForwardingServerCallListener<Q> {
+  private final class QueuedCall<Q> extends SimpleForwardingServerCallListener<Q> {
     private final Counted<Q, ?> call;
     private final String tenant;
     private final Context context = Context.current();
@@ -108,7 +108,7 @@ public final class FairShareInterceptor implements ServerInterceptor {
     @GuardedBy("this")
     private boolean cancelled;
 
-    Turn(Counted<Q, ?> call, String tenant, ServerCall.Listener<Q> service) {
+    QueuedCall(Counted<Q, ?> call, String tenant, ServerCall.Listener<Q> service) {
       super(service);
       this.call = call;
       this.tenant = tenant;

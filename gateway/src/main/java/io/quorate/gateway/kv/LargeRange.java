@@ -32,12 +32,12 @@ import java.util.function.Function;
  */
 final class LargeRange {
   /** Maximum time for which a page waits for those of other ranges. */
-  private static final Duration TURN_WAIT = Duration.ofMinutes(1);
+  private static final Duration PERMIT_WAIT = Duration.ofMinutes(1);
 
   private final QuorateClient client;
   private final ResponseHeaders headers;
   private final Throttle throttle = new Throttle();
-  private final MemoryPool turns = new MemoryPool("turns of large ranges", 1, TURN_WAIT);
+  private final MemoryPool permits = new MemoryPool("turns of large ranges", 1, PERMIT_WAIT);
 
   LargeRange(QuorateClient client, ResponseHeaders headers) {
     this.client = client;
@@ -148,10 +148,10 @@ final class LargeRange {
       Consumer<List<KeyValue>> action,
       CompletableFuture<Void> done) {
     Futures.onComplete(
-        turns
+        permits
             .reserve(1)
-            .thenCompose(turn -> readPage(pages, response, action)
-                .whenComplete((more, failure) -> turns.release(1))),
+            .thenCompose(permit -> readPage(pages, response, action)
+                .whenComplete((more, failure) -> permits.release(1))),
         (more, failure) -> {
           if (failure != null) {
             done.completeExceptionally(failure);

@@ -49,12 +49,12 @@ public final class LockService extends LockGrpc.LockImplBase {
     if (place.alone() && !call.isCancelled()) {
       return CompletableFuture.completedFuture(held(place, place.revision()));
     }
-    return line.turn(place, call)
+    return line.awaitFirst(place, call)
         .exceptionallyCompose(
             failure -> line.leave(place.key(), place.created()).handle((left, unused) -> {
               throw EtcdErrors.of(failure);
             }))
-        .thenCompose(turn -> line.check(place))
+        .thenCompose(first -> line.check(place))
         .thenApply(found -> {
           boolean held =
               !found.kvs().isEmpty() && found.kvs().get(0).createRevision() == place.created();

@@ -30,7 +30,7 @@ final class PredecessorWait {
   private final Function<WaiterQueue.Place, CompletableFuture<RangeResult>> lastBefore;
   private final WaiterQueue.Place place;
   private final Context call;
-  private final CompletableFuture<Void> turn = new CompletableFuture<>();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final Context.CancellationListener onCancel = this::cancelled;
 
   @GuardedBy("this")
@@ -50,7 +50,7 @@ final class PredecessorWait {
   CompletableFuture<Void> begin() {
     call.addListener(onCancel, Runnable::run);
     check();
-    return turn;
+    return released;
   }
 
   private void check() {
@@ -67,7 +67,7 @@ final class PredecessorWait {
 
   private void await(KeyValue before, long revision) {
     synchronized (this) {
-      if (turn.isDone()) {
+      if (released.isDone()) {
         return;
       }
       watch = client.watch(
@@ -115,13 +115,13 @@ final class PredecessorWait {
 
   private void finish() {
     call.removeListener(onCancel);
-    turn.complete(null);
+    released.complete(null);
   }
 
   private void fail(Throwable cause) {
     call.removeListener(onCancel);
     // Complete the future first, so that no new watch starts after the current one is closed.
-    turn.completeExceptionally(cause);
+    released.completeExceptionally(cause);
     unwatch();
   }
 }

@@ -128,7 +128,7 @@ public final class WaiterQueue {
    * Completes when no key is left before the place. Fails when the call ends, or with the error of
    * the cluster.
    */
-  CompletableFuture<Void> turn(Place place, Context call) {
+  CompletableFuture<Void> awaitFirst(Place place, Context call) {
     if (place.alone() && !call.isCancelled()) {
       return CompletableFuture.allOf();
     }
@@ -140,7 +140,7 @@ public final class WaiterQueue {
     }
     CompletableFuture<Void> done =
         new PredecessorWait(client, this::lastBefore, place, call).begin();
-    return done.whenComplete((turn, failure) -> memory.release(bytes));
+    return done.whenComplete((awaitFirst, failure) -> memory.release(bytes));
   }
 
   /** Returns the key directly before the place; empty if there is none. */

@@ -47,7 +47,7 @@ public final class RateInterceptor implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     long perSecond = rate.getAsLong();
-    if (perSecond == 0 || !FairShareInterceptor.takesTurns(call.getMethodDescriptor())) {
+    if (perSecond == 0 || !FairShareInterceptor.isQueued(call.getMethodDescriptor())) {
       return next.startCall(call, headers);
     }
     Limited<Q, A> limited = new Limited<>(call, perSecond);
@@ -80,7 +80,7 @@ public final class RateInterceptor implements ServerInterceptor {
         @Override
         public void onHalfClose() {
           // A service starts a unary call at this event.
-          inTurn(this::start);
+          whenAdmitted(this::start);
         }
 
         private synchronized void start() {
@@ -97,7 +97,7 @@ public final class RateInterceptor implements ServerInterceptor {
       };
     }
 
-    private void inTurn(Runnable start) {
+    private void whenAdmitted(Runnable start) {
       io.grpc.Deadline deadline = context.getDeadline();
       long left = deadline == null
           ? WAIT_NANOS_MAX

@@ -101,8 +101,8 @@ public final class PlacementCodec {
         out.writeUTF(drop.name());
         out.writeLong(drop.renewals());
       });
-    } else if (record instanceof RecordRevisionTime note) {
-      return seal(REVISION_TIME, out -> HistoryCodec.write(out, note.sample()));
+    } else if (record instanceof RecordRevisionTime sample) {
+      return seal(REVISION_TIME, out -> HistoryCodec.write(out, sample.sample()));
     }
     return encodeAdministration(record);
   }
@@ -114,8 +114,8 @@ public final class PlacementCodec {
     if (record instanceof ChangeAuth auth) {
       return seal(CHANGE_AUTH, out -> writeBytes(out, auth.change().toByteArray()));
     }
-    if (record instanceof UpdateSchedulerOverrides note) {
-      return seal(SCHEDULER_OVERRIDES, out -> writePlanning(out, note.notes()));
+    if (record instanceof UpdateSchedulerOverrides sample) {
+      return seal(SCHEDULER_OVERRIDES, out -> writePlanning(out, sample.notes()));
     }
     if (record instanceof RaiseFeatureLevel raise) {
       return seal(RAISE_FEATURE_LEVEL, out -> out.writeLong(raise.level()));

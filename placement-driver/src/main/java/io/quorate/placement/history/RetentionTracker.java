@@ -18,7 +18,7 @@ public final class RetentionTracker {
    * Interval between two logged samples without new revisions. The times to live of keys need the
    * cluster's age.
    */
-  private static final long IDLE_NOTE_MILLIS = 300_000;
+  private static final long IDLE_SAMPLE_MILLIS = 300_000;
 
   private record Watched(long renewals, long sinceNanos) {}
 
@@ -95,7 +95,7 @@ public final class RetentionTracker {
       }
     }
     TimeMap.Sample last = times.last();
-    long interval = last.revision() == recordedRevision ? IDLE_NOTE_MILLIS : limits.noteMillis();
+    long interval = last.revision() == recordedRevision ? IDLE_SAMPLE_MILLIS : limits.noteMillis();
     if (last.age() - recordedAge >= interval) {
       recordedAge = last.age();
       recordedRevision = last.revision();

@@ -1,6 +1,6 @@
 package io.quorate.placement.registry;
 
-import io.quorate.model.DeletionRoom;
+import io.quorate.model.DeletionQuota;
 import io.quorate.model.StoreId;
 import java.util.HashMap;
 import java.util.List;
@@ -11,18 +11,18 @@ final class LowDisks {
   private LowDisks() {}
 
   /**
-   * Returns the {@link DeletionRoom} of those live stores that have less than ample room, by their
+   * Returns the {@link DeletionQuota} of those live stores that have less than ample room, by their
    * ids.
    */
-  static Map<Long, Long> deletionRoom(HeartbeatTracker heartbeats, List<StoreId> alive) {
+  static Map<Long, Long> deletionQuota(HeartbeatTracker heartbeats, List<StoreId> alive) {
     Map<Long, Long> rooms = new HashMap<>();
     for (StoreId store : alive) {
       heartbeats
           .stores()
           .stats(store)
-          .map(stats -> DeletionRoom.of(stats.getAvailableBytes(), stats.getReserveBytes()))
-          .filter(room -> room < DeletionRoom.AMPLE)
-          .ifPresent(room -> rooms.put(store.value(), room));
+          .map(stats -> DeletionQuota.of(stats.getAvailableBytes(), stats.getReserveBytes()))
+          .filter(quota -> quota < DeletionQuota.AMPLE)
+          .ifPresent(quota -> rooms.put(store.value(), quota));
     }
     return rooms;
   }

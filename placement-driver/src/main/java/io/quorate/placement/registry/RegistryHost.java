@@ -278,7 +278,7 @@ public final class RegistryHost {
         .setFloor(now.floor());
     if (heartbeatTracker != null) {
       health(heartbeatTracker).fullStores().forEach(full -> response.addFullStores(full.value()));
-      response.putAllDeletionRoom(LowDisks.deletionRoom(heartbeatTracker, alive()));
+      response.putAllDeletionRoom(LowDisks.deletionQuota(heartbeatTracker, alive()));
     }
     if (heartbeatTracker != null && heartbeatTracker.stores().hasReported(store)) {
       for (BootstrapRegion missing :

@@ -210,7 +210,7 @@ class RegistryHostTest {
   }
 
   @Test
-  void newShapesWaitToBeRecordedUntilTheLogShowsThem() {
+  void newEpochsWaitToBeRecordedUntilTheLogShowsThem() {
     cluster();
     RegionDescriptor grown = new RegionDescriptor(
         first().id(), first().range(), new RegionEpoch(1, 2), first().peers());

@@ -141,13 +141,13 @@ final class CampaignTrigger {
     LOG.debug("the leader's store is down: group={} leader={}", group.id(), next.lost);
     host.timers().later(next.order.electionMillis(), () -> next.waited.complete(null));
     if (next.place == 0) {
-      takeTurn(next);
+      campaignInSlot(next);
     } else {
-      host.timers().later(next.place * next.order.turnMillis(), () -> takeTurn(next));
+      host.timers().later(next.place * next.order.slotMillis(), () -> campaignInSlot(next));
     }
   }
 
-  private void takeTurn(Failover current) {
+  private void campaignInSlot(Failover current) {
     if (failover.get() != current) {
       return;
     }
@@ -170,7 +170,7 @@ final class CampaignTrigger {
       current.preVoteMillis = OptionalLong.of(now);
       preVote();
     }
-    host.timers().later(2 * current.order.turnMillis(), () -> takeTurn(current));
+    host.timers().later(2 * current.order.slotMillis(), () -> campaignInSlot(current));
   }
 
   private OptionalLong electing(Failover current, long now) {

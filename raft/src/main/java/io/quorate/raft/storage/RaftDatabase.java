@@ -131,7 +131,7 @@ public final class RaftDatabase implements AutoCloseable {
         segments = store;
       } finally {
         if (segments == null) {
-          store.stopCleaning();
+          store.stopReclaiming();
           store.close();
         }
       }
@@ -408,7 +408,7 @@ public final class RaftDatabase implements AutoCloseable {
   public void close() {
     SegmentStore store = segments;
     if (store != null) {
-      store.stopCleaning();
+      store.stopReclaiming();
     }
     if (!closed.compareAndSet(false, true)) {
       return;

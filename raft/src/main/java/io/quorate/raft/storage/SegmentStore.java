@@ -189,7 +189,7 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /** Ends the cleaning, which uses the database. */
-  void stopCleaning() {
+  void stopReclaiming() {
     cleaner.close();
   }
 

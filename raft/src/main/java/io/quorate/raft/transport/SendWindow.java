@@ -105,17 +105,17 @@ public final class SendWindow {
 
   private synchronized void add(long difference) {
     bytes += difference;
-    open = waiting.isEmpty() && hasRoom();
+    open = waiting.isEmpty() && hasCapacity();
   }
 
   @GuardedBy("this")
-  private boolean hasRoom() {
+  private boolean hasCapacity() {
     return bytes < limit.getAsLong();
   }
 
   private void startResuming() {
     synchronized (this) {
-      if (resuming || waiting.isEmpty() || !hasRoom()) {
+      if (resuming || waiting.isEmpty() || !hasCapacity()) {
         return;
       }
       resuming = true;
@@ -143,7 +143,7 @@ public final class SendWindow {
   }
 
   private synchronized @Nullable Sender takeNext() {
-    if (!hasRoom()) {
+    if (!hasCapacity()) {
       return null;
     }
     Iterator<Sender> first = waiting.iterator();

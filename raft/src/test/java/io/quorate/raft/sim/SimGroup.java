@@ -44,7 +44,7 @@ public final class SimGroup<R> {
   private final Deque<Bytes> uncertain = new ArrayDeque<>();
 
   /** The highest term in which each replica has voted or followed. It survives a crash. */
-  private final Map<ReplicaId, Long> promised = new LinkedHashMap<>();
+  private final Map<ReplicaId, Long> votedTerms = new LinkedHashMap<>();
 
   private long lastIndex;
   private long term;
@@ -136,12 +136,12 @@ public final class SimGroup<R> {
   }
 
   void promise(ReplicaId replica, long inTerm) {
-    promised.merge(replica, inTerm, Math::max);
+    votedTerms.merge(replica, inTerm, Math::max);
   }
 
   /** Reads the term of a replica. */
   public Witness witness(ReplicaId replica) {
-    return new Witness(replica, promised.getOrDefault(replica, seed.term()));
+    return new Witness(replica, votedTerms.getOrDefault(replica, seed.term()));
   }
 
   /** Elects a random running replica, if there is one. */

@@ -26,7 +26,7 @@ final class SimGroupProperties {
       List.of(new ReplicaId(1, 1), new ReplicaId(2, 2), new ReplicaId(3, 3));
 
   /** Keeps the applied entries like a disk. */
-  private static final class Notes implements StateMachine<Long> {
+  private static final class Recorder implements StateMachine<Long> {
     final List<LogEntry> applied = new ArrayList<>();
 
     @Override
@@ -44,7 +44,7 @@ final class SimGroupProperties {
   private static final class World {
     final SimScheduler scheduler;
     final SimGroup<Long> group;
-    final Map<ReplicaId, Notes> notes = new HashMap<>();
+    final Map<ReplicaId, Recorder> recorders = new HashMap<>();
     final Map<Bytes, Long> acknowledged = new HashMap<>();
     final Set<Bytes> refused = new HashSet<>();
     final List<CompletableFuture<?>> running = new ArrayList<>();
@@ -58,14 +58,14 @@ final class SimGroupProperties {
           new GroupSeed(new GroupId(7), 1, 1, Membership.ofVoters(REPLICAS)),
           seed % 2 == 0 ? SimFaults.bad() : SimFaults.none());
       for (ReplicaId replica : REPLICAS) {
-        notes.put(replica, new Notes());
-        group.start(replica, notes(replica));
+        recorders.put(replica, new Recorder());
+        group.start(replica, recorders(replica));
       }
       group.elect(REPLICAS.get(0));
     }
 
-    Notes notes(ReplicaId of) {
-      return Objects.requireNonNull(notes.get(of));
+    Recorder recorders(ReplicaId of) {
+      return Objects.requireNonNull(recorders.get(of));
     }
 
     void propose(ReplicaId at) {
@@ -88,7 +88,7 @@ final class SimGroupProperties {
         case 0 -> group.electAny();
         case 1 -> {
           group.stop(victim);
-          scheduler.after(50_000_000, () -> group.start(victim, notes(victim)));
+          scheduler.after(50_000_000, () -> group.start(victim, recorders(victim)));
         }
         case 2 -> barrier(victim);
         default -> propose(victim);
@@ -104,7 +104,8 @@ final class SimGroupProperties {
       group
           .log(at)
           .ifPresent(log -> running.add(log.readIndex().thenAccept(point -> {
-            List<Bytes> seen = notes(at).applied.stream().map(LogEntry::data).toList();
+            List<Bytes> seen =
+                recorders(at).applied.stream().map(LogEntry::data).toList();
             if (!seen.containsAll(before)) {
               staleReads.add(at + " at " + point);
             }
@@ -125,7 +126,7 @@ final class SimGroupProperties {
     List<LogEntry> committed = world.group.committed();
     assertThat(committed).isNotEmpty();
     for (ReplicaId replica : REPLICAS) {
-      assertThat(world.notes(replica).applied).isEqualTo(committed);
+      assertThat(world.recorders(replica).applied).isEqualTo(committed);
     }
     List<Bytes> data = committed.stream().map(LogEntry::data).toList();
     assertThat(data).doesNotHaveDuplicates().doesNotContainAnyElementsOf(world.refused);

@@ -16,7 +16,7 @@ class SendWindowTest {
   private final SendWindow window = new SendWindow(() -> 100, tasks::add);
 
   @Test
-  void sendersTakeTurnsWithinTheLimit() {
+  void sendersAlternateWithinTheLimit() {
     new Backlog("a", 4, 60).resume();
     new Backlog("b", 2, 60).resume();
     new Backlog("c", 1, 60).resume();

@@ -211,10 +211,10 @@ public final class CommandExecution {
     if (range.isEmpty()) {
       return found;
     }
-    try (KeyWalk walk = state.walk(range, VersionSource.NEWEST, values)) {
-      while (refusal == null && walk.next()) {
-        if (walk.isLive()) {
-          KeyVersion kv = new KeyVersion(walk.key(), walk.version());
+    try (KeyWalk scan = state.walk(range, VersionSource.NEWEST, values)) {
+      while (refusal == null && scan.next()) {
+        if (scan.isLive()) {
+          KeyVersion kv = new KeyVersion(scan.key(), scan.version());
           found.add(new KeyVersion(kv.key(), kv.version().withoutValue()));
           checkRevision(kv.version());
           if (values) {

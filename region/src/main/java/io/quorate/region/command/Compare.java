@@ -42,11 +42,11 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
     }
     boolean any = false;
     if (!range.isEmpty()) {
-      try (KeyWalk walk = state.walk(range, VersionSource.NEWEST, target == Target.VALUE)) {
-        while (walk.next()) {
-          if (walk.isLive()) {
+      try (KeyWalk scan = state.walk(range, VersionSource.NEWEST, target == Target.VALUE)) {
+        while (scan.next()) {
+          if (scan.isLive()) {
             any = true;
-            if (!holds(walk.version())) {
+            if (!holds(scan.version())) {
               return false;
             }
           }

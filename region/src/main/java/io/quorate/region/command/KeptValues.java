@@ -52,35 +52,35 @@ final class KeptValues implements VersionSource {
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    KeyWalk walk = during.walk(range, revision, values);
+    KeyWalk scan = during.walk(range, revision, values);
     if (!values || omitted.isEmpty()) {
-      return walk;
+      return scan;
     }
     return new KeyWalk() {
       @Override
       public boolean next() {
-        return walk.next();
+        return scan.next();
       }
 
       @Override
       public Bytes key() {
-        return walk.key();
+        return scan.key();
       }
 
       @Override
       public boolean isLive() {
-        return walk.isLive();
+        return scan.isLive();
       }
 
       @Override
       public Version version() {
 
-        return withValue(walk.key(), walk.version());
+        return withValue(scan.key(), scan.version());
       }
 
       @Override
       public void close() {
-        walk.close();
+        scan.close();
       }
     };
   }

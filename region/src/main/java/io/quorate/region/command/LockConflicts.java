@@ -166,15 +166,15 @@ public final class LockConflicts {
         }
         continue;
       }
-      try (KeyWalk walk = view.walk(range, VersionSource.NEWEST, false)) {
-        while (walk.next()) {
-          long written = walk.version().modRevision();
+      try (KeyWalk scan = view.walk(range, VersionSource.NEWEST, false)) {
+        while (scan.next()) {
+          long written = scan.version().modRevision();
           if (written > start) {
-            return Optional.of(Refusal.conflict(walk.key(), written));
+            return Optional.of(Refusal.conflict(scan.key(), written));
           }
           // Count only live keys. Garbage collection may have removed tombstones on some replicas,
           // and all must decide alike.
-          if (walk.isLive() && ++visited > MAX_LOOKED_AT) {
+          if (scan.isLive() && ++visited > MAX_LOOKED_AT) {
             return Optional.of(
                 Refusal.tooLarge("quorate: a distributed transaction may read at most "
                     + MAX_LOOKED_AT + " keys of a region"));

@@ -109,25 +109,26 @@ public final class ConsistencyChecker {
     @Nullable RegionChecksum[] begun = {null};
     // After a merge, the range contains data that this log does not describe.
     store.whileAlive(() -> begun[0] = store.sum(index, request));
-    RegionChecksum walk = begun[0];
-    if (walk == null) {
+    RegionChecksum inProgress = begun[0];
+    if (inProgress == null) {
       result.completeExceptionally(new LogException(
           LogException.Kind.REFUSED, "the region was merged into its left neighbour"));
       return;
     }
     try {
-      readers.execute(() -> run(index, walk, result));
+      readers.execute(() -> run(index, inProgress, result));
     } catch (RejectedExecutionException e) {
-      walk.close();
+      inProgress.close();
       result.completeExceptionally(new LogException(
           LogException.Kind.BUSY, "no reader thread is available to compute the checksum"));
     }
   }
 
-  private void run(long index, RegionChecksum walk, CompletableFuture<RegionChecksum.Sum> result) {
-    try (walk) {
-      RegionChecksum.Sum computed = walk.run();
-      List<Bytes> unindexed = walk.wronglyIndexedKeys();
+  private void run(
+      long index, RegionChecksum inProgress, CompletableFuture<RegionChecksum.Sum> result) {
+    try (inProgress) {
+      RegionChecksum.Sum computed = inProgress.run();
+      List<Bytes> unindexed = inProgress.wronglyIndexedKeys();
       synchronized (this) {
         indexFault = unindexed.isEmpty()
             ? ""

@@ -98,7 +98,7 @@ public final class GcLoop implements AutoCloseable {
   private final Map<RegionId, Garbage> garbage = new HashMap<>();
   private final Set<RegionId> toRewrite = new LinkedHashSet<>();
   private final Set<RegionId> served = new HashSet<>();
-  private final IndexingTurns indexing = new IndexingTurns(toRewrite::add);
+  private final IndexingQueue indexing = new IndexingQueue(toRewrite::add);
   private boolean indexes;
   private int skippedTicks;
   private long written;

@@ -28,21 +28,21 @@ final class KeyOrderCollector implements RangeCollector {
   }
 
   @Override
-  public boolean add(KeyWalk walk) {
+  public boolean add(KeyWalk scan) {
     count++;
     if (more) {
       return true;
     }
     if (items.size() < limit && bytes < page) {
-      Version version = walk.version();
+      Version version = scan.version();
       if (query.accepts(version)) {
-        KeyVersion item = MvccReader.shown(walk.key(), version, query);
+        KeyVersion item = MvccReader.shown(scan.key(), version, query);
         items.add(item);
         bytes += item.weight();
       }
       return true;
     }
-    if (query.isFiltered() && !query.accepts(walk.version())) {
+    if (query.isFiltered() && !query.accepts(scan.version())) {
       return true;
     }
     tooLarge = items.size() < limit && !bounds.cut();

@@ -68,7 +68,7 @@ public final class PendingVersions implements VersionSource {
   }
 
   /** Scans the range of a bulk deletion in the state that it found, without values. */
-  public KeyWalk walkBefore(int deletion) {
+  public KeyWalk scanBefore(int deletion) {
     return walk(deletions.get(deletion).range(), NEWEST, /* values= */ false, deletion);
   }
 
@@ -171,7 +171,7 @@ public final class PendingVersions implements VersionSource {
       return merged;
     }
     int[] numbers = overlapping(range, revision, upTo);
-    return new DeletingWalk(
+    return new DeletingKeyScan(
         merged, key -> tombstone(key, visible(byKey.get(key), revision, upTo), numbers));
   }
 

@@ -14,7 +14,7 @@ public final class RangeReading implements AutoCloseable {
   private final KeyRange range;
   private final long revision;
   private final RangeCollector collector;
-  private @Nullable KeyWalk walk;
+  private @Nullable KeyWalk scan;
   private @Nullable KeyCounter counter;
 
   private RangeReading(
@@ -31,7 +31,7 @@ public final class RangeReading implements AutoCloseable {
     RangeReading reading =
         new RangeReading(source, query.range(), revision, RangeCollector.of(query, bounds));
     if (!reading.collector.onlyCounts() || !reading.leaveToCounter(query.range())) {
-      reading.walk = source.walk(query.range(), revision, query.needsValues());
+      reading.scan = source.walk(query.range(), revision, query.needsValues());
     }
     return reading;
   }
@@ -49,7 +49,7 @@ public final class RangeReading implements AutoCloseable {
    */
   public boolean advance(int keys) {
     int left = keys;
-    for (KeyWalk at = walk; at != null; at = walk) {
+    for (KeyWalk at = scan; at != null; at = scan) {
       if (left == 0) {
         return false;
       }
@@ -76,7 +76,7 @@ public final class RangeReading implements AutoCloseable {
         && collector.onlyCounts()
         && leaveToCounter(KeyRange.of(at.key().next(), range.end()))) {
       at.close();
-      walk = null;
+      scan = null;
     }
     return true;
   }
@@ -93,8 +93,8 @@ public final class RangeReading implements AutoCloseable {
 
   @Override
   public void close() {
-    if (walk != null) {
-      walk.close();
+    if (scan != null) {
+      scan.close();
     }
   }
 }

@@ -33,12 +33,12 @@ public record RangeSize(long keys, long weight, long peak) {
           .sum();
       return new RangeSize(weight == 0 ? 0 : 1, weight, weight);
     }
-    try (KeyWalk walk = source.walk(query.range(), revision, query.needsValues())) {
-      return measure(walk, query, maxBytes);
+    try (KeyWalk scan = source.walk(query.range(), revision, query.needsValues())) {
+      return measure(scan, query, maxBytes);
     }
   }
 
-  private static RangeSize measure(KeyWalk walk, RangeQuery query, long maxBytes) {
+  private static RangeSize measure(KeyWalk scan, RangeQuery query, long maxBytes) {
     long limit = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
     boolean replaces = query.isSorted() && query.limit() > 0;
     PriorityQueue<Candidate> candidates = new PriorityQueue<>(
@@ -47,12 +47,12 @@ public record RangeSize(long keys, long weight, long peak) {
     long shown = 0;
     long held = 0;
     long peak = 0;
-    while (peak <= maxBytes && (replaces || keys < limit) && walk.next()) {
-      Version version = walk.isLive() ? walk.version() : Version.NONE;
+    while (peak <= maxBytes && (replaces || keys < limit) && scan.next()) {
+      Version version = scan.isLive() ? scan.version() : Version.NONE;
       if (!version.isLive() || !query.accepts(version)) {
         continue;
       }
-      Candidate next = candidate(new KeyVersion(walk.key(), version), query);
+      Candidate next = candidate(new KeyVersion(scan.key(), version), query);
       keys++;
       shown += next.shownWeight();
       held += next.weight();

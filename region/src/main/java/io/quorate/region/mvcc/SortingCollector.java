@@ -32,14 +32,14 @@ final class SortingCollector implements RangeCollector {
   }
 
   @Override
-  public boolean add(KeyWalk walk) {
+  public boolean add(KeyWalk scan) {
     count++;
-    Version version = walk.version();
+    Version version = scan.version();
     if (!query.accepts(version)) {
       return true;
     }
     matches++;
-    KeyVersion item = new KeyVersion(walk.key(), version);
+    KeyVersion item = new KeyVersion(scan.key(), version);
     kept.add(item);
     bytes += item.weight();
     if (kept.size() > limit) {

@@ -27,7 +27,7 @@ import io.quorate.region.oracle.OracleState;
 import io.quorate.region.order.Admission;
 import io.quorate.region.order.Footprint;
 import io.quorate.region.serve.call.Alarm;
-import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
@@ -99,7 +99,7 @@ final class AdmissionController {
     this.config = services.config();
     this.limits = NamespaceKeys.of(context.descriptor().range()) == NamespaceKeys.DEFAULT
         ? config.requestLimits()
-        : config.requestLimits().withRoomForPrefixes();
+        : config.requestLimits().withPrefixMargin();
     this.oracle = services.oracle();
     this.permissions = services.permissions();
     this.space = services.space();
@@ -108,7 +108,7 @@ final class AdmissionController {
     this.throttle = services.throttle();
     this.alarm = services.alarm();
     this.budget = services.background();
-    this.background = new BackgroundRequests(new BackgroundTurns(context, budget, alarm));
+    this.background = new BackgroundRequests(new BackgroundSlots(context, budget, alarm));
     this.store = context.store();
     this.paths = paths;
     this.load = load;
@@ -139,7 +139,7 @@ final class AdmissionController {
       return;
     }
     if (BackgroundRequests.includes(message)) {
-      background.admit(request, sink, (inTurn, respond) -> admit(inTurn, respond, deadline));
+      background.admit(request, sink, (admitted, respond) -> admit(admitted, respond, deadline));
       return;
     }
     if (RequestKind.of(message).isForeground()) {
@@ -447,10 +447,10 @@ final class AdmissionController {
       call.fail(context.errors().notLeader());
       return false;
     }
-    RegionStore.Shape shape = store.epochState();
-    RegionDescriptor region = shape.descriptor();
+    RegionStore.Shape epochState = store.epochState();
+    RegionDescriptor region = epochState.descriptor();
     KeyRange range = region.range();
-    if (shape.frozen()) {
+    if (epochState.frozen()) {
       call.fail(context.errors().epochMismatch());
       return false;
     }

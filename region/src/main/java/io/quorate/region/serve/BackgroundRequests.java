@@ -5,7 +5,7 @@ import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Refusal;
-import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionRequest;
 import java.util.function.BiConsumer;
@@ -19,10 +19,10 @@ final class BackgroundRequests {
   /** Size of a page while clients are active. */
   private static final int SHORT_PAGE_BYTES = 32 << 10;
 
-  private final BackgroundTurns turns;
+  private final BackgroundSlots slots;
 
-  BackgroundRequests(BackgroundTurns turns) {
-    this.turns = turns;
+  BackgroundRequests(BackgroundSlots slots) {
+    this.slots = slots;
   }
 
   static boolean includes(Request request) {
@@ -38,7 +38,7 @@ final class BackgroundRequests {
       Consumer<Response> sink,
       BiConsumer<RegionRequest, Consumer<Response>> next) {
     Request message = request.message();
-    boolean contended = turns.isContended();
+    boolean contended = slots.isContended();
     if (contended
         && (message.getImportKeys().getDivisible() || message.getRestore().getDivisible())) {
       Call.reject(
@@ -48,7 +48,7 @@ final class BackgroundRequests {
       return;
     }
     RegionRequest shortened = contended && message.hasRange() ? withShortPage(request) : request;
-    turns.run(
+    slots.run(
         message.hasRange() ? Work.SCAN : Work.IMPORT,
         done -> next.accept(shortened, response -> {
           done.run();

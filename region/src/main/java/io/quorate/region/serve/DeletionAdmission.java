@@ -1,6 +1,6 @@
 package io.quorate.region.serve;
 
-import io.quorate.model.DeletionRoom;
+import io.quorate.model.DeletionQuota;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Refusal;
@@ -28,11 +28,11 @@ final class DeletionAdmission {
    */
   boolean admit(Call call) {
     Command command = call.command();
-    long room = command instanceof Put ? DeletionRoom.AMPLE : gate.room(context.descriptor());
+    long quota = command instanceof Put ? DeletionQuota.AMPLE : gate.quota(context.descriptor());
     long cost =
-        room < DeletionRoom.AMPLE ? context.store().commands().deletionCost(command, room) : 0;
-    if (cost > room) {
-      call.refuse(Refusal.deletionExceedsDisk(room / DeletionCost.FILE_FACTOR));
+        quota < DeletionQuota.AMPLE ? context.store().commands().deletionCost(command, quota) : 0;
+    if (cost > quota) {
+      call.refuse(Refusal.deletionExceedsDisk(quota / DeletionCost.FILE_FACTOR));
     } else if (cost > 0 && !tryCharge(cost)) {
       call.fail(context.errors().busy("recent deletions take the free disk space"));
     }

@@ -2,7 +2,7 @@ package io.quorate.region.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.TokenBucket;
-import io.quorate.model.DeletionRoom;
+import io.quorate.model.DeletionQuota;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class DeletionGate {
    * Size of a deletion that even a disk without room takes, so that single keys, locks and large
    * values can be deleted.
    */
-  private static final long LEAST_ROOM = 256 << 10;
+  private static final long MIN_QUOTA = 256 << 10;
 
   /**
    * A deletion is charged for one to two such periods. By then it is flushed, measured and
@@ -29,10 +29,10 @@ public final class DeletionGate {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Limits these deletions, so that they would take many hours to fill the rest of the reserve. */
-  private final TokenBucket withoutRoom =
+  private final TokenBucket withoutQuota =
       new TokenBucket(/* perSecond= */ 1 << 10, /* burst= */ 4 << 20);
 
-  private volatile LongSupplier self = () -> DeletionRoom.AMPLE;
+  private volatile LongSupplier self = () -> DeletionQuota.AMPLE;
   private volatile Map<Long, Long> stores = Map.of();
 
   @GuardedBy("this")
@@ -44,9 +44,9 @@ public final class DeletionGate {
   @GuardedBy("this")
   private long previous;
 
-  /** Sets the source of this store's {@link DeletionRoom}. It must not block. */
-  public void setSelf(LongSupplier room) {
-    self = room;
+  /** Sets the source of this store's {@link DeletionQuota}. It must not block. */
+  public void setSelf(LongSupplier quota) {
+    self = quota;
   }
 
   /** Sets the room of stores by their ids, as reported by PD. A missing store has ample room. */
@@ -55,13 +55,13 @@ public final class DeletionGate {
   }
 
   /** Returns the size of the largest deletion that the region can take. */
-  public long room(RegionDescriptor region) {
-    long room = self.getAsLong();
+  public long quota(RegionDescriptor region) {
+    long quota = self.getAsLong();
     Map<Long, Long> others = stores;
     for (Peer peer : others.isEmpty() ? List.<Peer>of() : region.peers()) {
-      room = Math.min(room, others.getOrDefault(peer.store().value(), DeletionRoom.AMPLE));
+      quota = Math.min(quota, others.getOrDefault(peer.store().value(), DeletionQuota.AMPLE));
     }
-    return Math.max(LEAST_ROOM, room);
+    return Math.max(MIN_QUOTA, quota);
   }
 
   /** Charges a deletion if it fits beside the recent ones. */
@@ -72,16 +72,16 @@ public final class DeletionGate {
       current = 0;
       period += passed;
     }
-    long room = room(region);
-    if (room == LEAST_ROOM) {
-      boolean fits = bytes <= withoutRoom.available(now);
-      withoutRoom.take(fits ? (double) bytes : 0, now);
+    long quota = quota(region);
+    if (quota == MIN_QUOTA) {
+      boolean fits = bytes <= withoutQuota.available(now);
+      withoutQuota.take(fits ? (double) bytes : 0, now);
       return fits;
     }
-    if (room < DeletionRoom.AMPLE && previous + current + bytes > room) {
+    if (quota < DeletionQuota.AMPLE && previous + current + bytes > quota) {
       return false;
     }
-    current += room < DeletionRoom.AMPLE ? bytes : 0;
+    current += quota < DeletionQuota.AMPLE ? bytes : 0;
     return true;
   }
 }

@@ -5,7 +5,7 @@ import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.oracle.Oracle;
-import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.OutcomeResponder;
@@ -75,14 +75,14 @@ final class RequestPaths {
     DeletionAdmission space = new DeletionAdmission(context, services.space().deletions());
     InternalCommands commands = new InternalCommands(
         context, space.before(writes), services.leases().config().callTimeout());
-    BackgroundTurns turns = new BackgroundTurns(context, services.background(), services.alarm());
-    this.leases = new LeaseLoop(context, services.leases(), commands, turns);
+    BackgroundSlots slots = new BackgroundSlots(context, services.background(), services.alarm());
+    this.leases = new LeaseLoop(context, services.leases(), commands, slots);
     this.leaseHandover = new LeaseHandover(
         context, leases, services.leases().times(), raft.self().store());
     this.registrar = new LeaseRegistrar(
         context, services.leases(), writes, commands, config.maxRevisionRetries());
     this.expirer = new KeyExpirer(
-        context, services.leases().expiryClock(), oracle, services.scanThreads(), commands, turns);
+        context, services.leases().expiryClock(), oracle, services.scanThreads(), commands, slots);
     this.txns = new TxnLoop(context, ages, writes);
 
     Resolver resolver = this.watches.resolver();
@@ -97,7 +97,7 @@ final class RequestPaths {
         new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::answer),
         services.readRounds());
     DeletionSteps deletions = new DeletionSteps(
-        context, oracle, writes, commands, turns, reader::count, space::tryCharge);
+        context, oracle, writes, commands, slots, reader::count, space::tryCharge);
     ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
     this.admission = new AdmissionController(
         context,

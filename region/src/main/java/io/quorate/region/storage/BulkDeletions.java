@@ -87,15 +87,15 @@ final class BulkDeletions {
   }
 
   private void addRange(StagedWrite write, ReplacedHeads replaced, int number) {
-    try (KeyWalk walk = pending.walkBefore(number)) {
-      while (walk.next()) {
-        if (walk.isLive()) {
+    try (KeyWalk scan = pending.scanBefore(number)) {
+      while (scan.next()) {
+        if (scan.isLive()) {
           WriteBatchEncoder batch = write.next();
-          Bytes key = walk.key();
+          Bytes key = scan.key();
           Optional<Version> later = pending.writtenAfter(number, key);
           replaced.add(key, null);
           addTombstone(batch, all.get(number), key, /* newest= */ later.isEmpty());
-          detach(batch, key, walk.version(), later.orElse(Version.NONE));
+          detach(batch, key, scan.version(), later.orElse(Version.NONE));
         }
       }
     }

@@ -76,9 +76,9 @@ public final class CommandReader {
   /** Returns whether the range has more than this many live keys now. */
   public boolean hasMoreKeys(KeyRange range, long keys) {
     long live = 0;
-    try (KeyWalk walk = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
-      while (live <= keys && walk.next()) {
-        live += walk.isLive() ? 1 : 0;
+    try (KeyWalk scan = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+      while (live <= keys && scan.next()) {
+        live += scan.isLive() ? 1 : 0;
       }
     }
     return live > keys;

@@ -93,13 +93,13 @@ public final class DeletionCost {
       addKey(range.start());
       return;
     }
-    try (KeyWalk walk = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
-      for (int seen = 0; bytes <= limit && walk.next(); seen++) {
+    try (KeyWalk scan = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+      for (int seen = 0; bytes <= limit && scan.next(); seen++) {
         if (seen == COUNTED_KEYS) {
-          bytes += FILE_FACTOR * database.newestBytes(KeyRange.of(walk.key(), range.end()));
+          bytes += FILE_FACTOR * database.newestBytes(KeyRange.of(scan.key(), range.end()));
           return;
         }
-        addKey(walk.key());
+        addKey(scan.key());
       }
     }
   }

@@ -47,8 +47,8 @@ final class Ingestion {
 
   /** Returns whether the range has no version, not even a tombstone. */
   static boolean isEmpty(VersionSource stored, KeyRange range) {
-    try (KeyWalk walk = stored.walk(range, VersionSource.NEWEST, /* values= */ false)) {
-      return !walk.next();
+    try (KeyWalk scan = stored.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+      return !scan.next();
     }
   }
 

@@ -230,7 +230,7 @@ public final class RegionChanges {
     try (WriteBatch batch = new WriteBatch()) {
       store.database().putMeta(batch, RegionMeta.GC_SAFE_POINT, id, RegionMeta.number(gcSafePoint));
       store.database().putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
-      LeaseColumnFamily.sweep(store.database(), batch, id, gcSafePoint);
+      LeaseColumnFamily.deleteEnded(store.database(), batch, id, gcSafePoint);
       DedupeStore.deleteExpired(
           store.database(),
           batch,

@@ -400,7 +400,7 @@ public final class RegionStore {
 
   /** Same, for a long scan that pauses between versions. */
   public KeySizeHistogram measure(long maxVersions, Runnable afterVersion) {
-    return SizeWalk.measure(store.database(), descriptor().range(), maxVersions, afterVersion);
+    return SizeScan.measure(store.database(), descriptor().range(), maxVersions, afterVersion);
   }
 
   /** Returns the stored lease records and registrations of this region. */

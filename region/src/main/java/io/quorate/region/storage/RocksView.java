@@ -12,9 +12,9 @@ import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.cache.BlockCounter;
 import io.quorate.region.storage.cache.KeyCounts;
 import io.quorate.region.storage.column.NewestReader;
-import io.quorate.region.storage.column.RocksWalk;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.column.VersionScan;
 import io.quorate.region.storage.format.Head;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +96,8 @@ final class RocksView implements VersionSource {
     if (newest.modRevision() <= revision) {
       return newest;
     }
-    return RocksWalk.first(VersionCursor.ofData(store.database(), KeyRange.single(key)), revision);
+    return VersionScan.first(
+        VersionCursor.ofData(store.database(), KeyRange.single(key)), revision);
   }
 
   /**
@@ -130,7 +131,7 @@ final class RocksView implements VersionSource {
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return disk.walk(range, revision, values);
+    return disk.scan(range, revision, values);
   }
 
   @Override

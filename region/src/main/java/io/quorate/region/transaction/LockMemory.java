@@ -25,21 +25,21 @@ public final class LockMemory {
   private static final long MAX_AGE_NANOS = Duration.ofMillis(5).toNanos();
 
   /** @param precedence the oldest transaction, if later ones must wait with large prewrites */
-  private record Usage(long at, long bytes, long room, Optional<LockHolder> precedence) {}
+  private record Usage(long at, long bytes, long capacity, Optional<LockHolder> precedence) {}
 
   private final long limit;
-  private final LongSupplier room;
+  private final LongSupplier capacity;
   private final Supplier<Stream<LockTable>> tables;
   private volatile @Nullable Usage usage;
 
   /**
    * @param limit of large prewrites. They also leave a part of the room to the oldest transaction
    *     and to small ones
-   * @param room returns what all locks together may use now
+   * @param capacity returns what all locks together may use now
    */
-  public LockMemory(long limit, LongSupplier room, Supplier<Stream<LockTable>> tables) {
+  public LockMemory(long limit, LongSupplier capacity, Supplier<Stream<LockTable>> tables) {
     this.limit = limit;
-    this.room = room;
+    this.capacity = capacity;
     this.tables = tables;
   }
 
@@ -57,7 +57,7 @@ public final class LockMemory {
       known = measure(now);
       usage = known;
     }
-    return known.bytes() < known.room()
+    return known.bytes() < known.capacity()
         && (bytes <= SMALL_BYTES
             || known.precedence().stream()
                 .allMatch(oldest -> LockHolder.BY_AGE.compare(holder, oldest) <= 0));
@@ -65,7 +65,7 @@ public final class LockMemory {
 
   private Usage measure(long now) {
     long used = used();
-    long all = room.getAsLong();
+    long all = capacity.getAsLong();
     long forAny = Math.min(limit, all - Math.min(limit, MemoryBudget.LARGEST_TRANSACTION));
     return new Usage(
         now,

@@ -43,7 +43,8 @@ public final class LeaseMessages {
             new LeaseOwnerCommand.Register(
                 request.getLeaseRegister().getId(),
                 Wire.range(request.getLeaseRegister().getRange())));
-      case LEASE_STRIP -> ofLease(request.getLeaseStrip().getId(), strip(request.getLeaseStrip()));
+      case LEASE_STRIP ->
+        ofLease(request.getLeaseStrip().getId(), deleteKeys(request.getLeaseStrip()));
       case LEASE_KEEP_ALIVE -> keepAlive(request.getLeaseKeepAlive());
       case LEASE_TIME_TO_LIVE ->
         new Parsed.Leases(
@@ -66,7 +67,7 @@ public final class LeaseMessages {
             : new Parsed.Write(new LeaseOwnerCommand.Grant(id, Math.max(0, ttl)));
   }
 
-  private static LeaseKeyCommand strip(LeaseStripRequest request) {
+  private static LeaseKeyCommand deleteKeys(LeaseStripRequest request) {
     Bytes at = Bytes.of(request.getAt());
     return request.getKeepKeys()
         ? new LeaseKeyCommand.Close(at, request.getId(), request.getGrantRevision())

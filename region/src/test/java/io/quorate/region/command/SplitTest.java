@@ -20,7 +20,7 @@ final class SplitTest {
       new RegionEpoch(3, 2),
       List.of(Peer.voter(1, 71), Peer.voter(2, 72)));
 
-  private static Split.NewRegion cut(String end, long id) {
+  private static Split.NewRegion part(String end, long id) {
     return new Split.NewRegion(
         Bytes.utf8(end), new RegionId(id), List.of(id * 10 + 1, id * 10 + 2));
   }
@@ -31,7 +31,7 @@ final class SplitTest {
 
   @Test
   void theLastPartKeepsTheIdAndAllGetTheSameNewVersion() {
-    Outcome.Split done = (Outcome.Split) split(cut("f", 8), cut("m", 9)).judge(REGION);
+    Outcome.Split done = (Outcome.Split) split(part("f", 8), part("m", 9)).judge(REGION);
 
     RegionEpoch epoch = new RegionEpoch(5, 2);
     assertThat(done.children())
@@ -54,7 +54,7 @@ final class SplitTest {
   @Test
   void epochMismatchReturnsTheCurrentRegion() {
     for (RegionEpoch other : List.of(new RegionEpoch(2, 2), new RegionEpoch(3, 1))) {
-      assertThat(new Split(other, List.of(cut("f", 8))).judge(REGION))
+      assertThat(new Split(other, List.of(part("f", 8))).judge(REGION))
           .isEqualTo(new Outcome.EpochMismatch(REGION));
     }
   }
@@ -63,12 +63,12 @@ final class SplitTest {
   void invalidSplitKeysAreRefused() {
     List<Split> bad = List.of(
         split(),
-        split(cut("b", 8)),
-        split(cut("a", 8)),
-        split(cut("x", 8)),
-        split(cut("z", 8)),
-        split(cut("f", 8), cut("f", 9)),
-        split(cut("m", 8), cut("f", 9)));
+        split(part("b", 8)),
+        split(part("a", 8)),
+        split(part("x", 8)),
+        split(part("z", 8)),
+        split(part("f", 8), part("f", 9)),
+        split(part("m", 8), part("f", 9)));
     assertThat(bad)
         .allSatisfy(one -> assertThat(one.judge(REGION)).isInstanceOf(Outcome.Refused.class));
   }
@@ -76,14 +76,14 @@ final class SplitTest {
   @Test
   void idsThatAreTakenOrMissingAreRefused() {
     Split.NewRegion alone = new Split.NewRegion(Bytes.utf8("f"), new RegionId(8), List.of(81L));
-    List<Split> bad = List.of(split(cut("f", 7)), split(cut("f", 8), cut("m", 8)), split(alone));
+    List<Split> bad = List.of(split(part("f", 7)), split(part("f", 8), part("m", 8)), split(alone));
     assertThat(bad)
         .allSatisfy(one -> assertThat(one.judge(REGION)).isInstanceOf(Outcome.Refused.class));
   }
 
   @Test
   void entriesAreReadAsTheyWereWritten() {
-    Split split = split(cut("f", 8), cut("m", 9));
+    Split split = split(part("f", 8), part("m", 9));
     assertThat(LogCodec.decodeAny(ControlCodec.encode(split))).isEqualTo(split);
     ComputeChecksum compute = new ComputeChecksum(99);
     assertThat(LogCodec.decodeAny(ControlCodec.encode(compute))).isEqualTo(compute);

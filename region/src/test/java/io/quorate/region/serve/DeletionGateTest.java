@@ -2,7 +2,7 @@ package io.quorate.region.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.DeletionRoom;
+import io.quorate.model.DeletionQuota;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
@@ -26,17 +26,17 @@ class DeletionGateTest {
 
   @Test
   void theFullestStoreWithAReplicaDecides() {
-    gate.setSelf(() -> DeletionRoom.of(150 * MB, 100 * MB));
+    gate.setSelf(() -> DeletionQuota.of(150 * MB, 100 * MB));
     gate.setStores(Map.of(2L, 10 * MB, 3L, MB));
-    assertThat(gate.room(REGION)).isEqualTo(10 * MB);
+    assertThat(gate.quota(REGION)).isEqualTo(10 * MB);
     gate.setStores(Map.of());
-    assertThat(gate.room(REGION)).isEqualTo(100 * MB);
+    assertThat(gate.quota(REGION)).isEqualTo(100 * MB);
   }
 
   @Test
-  void withoutRoomSmallDeletionsPassForALimitedTotal() {
+  void withoutQuotaSmallDeletionsPassForALimitedTotal() {
     gate.setSelf(() -> 0);
-    long each = gate.room(REGION);
+    long each = gate.quota(REGION);
     long passed = LongStream.range(0, 60)
         .filter(second -> gate.tryCharge(REGION, each, TimeUnit.SECONDS.toNanos(second)))
         .count();
@@ -45,7 +45,7 @@ class DeletionGateTest {
   }
 
   @Test
-  void deletionsShareTheRoomUntilTheyWereMeasured() {
+  void deletionsShareTheQuotaUntilTheyWereMeasured() {
     gate.setSelf(() -> 10 * MB);
     long second = TimeUnit.SECONDS.toNanos(1);
     assertThat(gate.tryCharge(REGION, 6 * MB, second)).isTrue();

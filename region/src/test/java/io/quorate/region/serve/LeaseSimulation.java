@@ -145,7 +145,7 @@ class LeaseSimulation {
         scheduler.after(SECOND, this::forget);
       }
       if (!faultFree) {
-        scheduler.after(SECOND / 2, this::strike);
+        scheduler.after(SECOND / 2, this::injectFault);
       }
       scheduler.runFor(20 * SECOND);
       over = true;
@@ -474,7 +474,7 @@ class LeaseSimulation {
         return;
       }
       Bytes key = anyKey();
-      cluster.cut(owner(key).id(), List.of(key));
+      cluster.split(owner(key).id(), List.of(key));
       scheduler.after(scheduler.pick(SECOND / 10, 3 * SECOND), this::split);
     }
 
@@ -502,7 +502,7 @@ class LeaseSimulation {
       scheduler.after(scheduler.pick(10 * MILLISECOND, SECOND), this::forget);
     }
 
-    private void strike() {
+    private void injectFault() {
       if (over) {
         return;
       }
@@ -525,7 +525,7 @@ class LeaseSimulation {
         }
       }
       scheduler.after(SECOND / 10, cluster::electMissing);
-      scheduler.after(scheduler.pick(10 * MILLISECOND, 2 * SECOND), this::strike);
+      scheduler.after(scheduler.pick(10 * MILLISECOND, 2 * SECOND), this::injectFault);
     }
 
     // ---------------------------------------------------------------- checks

@@ -138,10 +138,10 @@ class RegionHostSimulation {
     }
 
     void begin() {
-      scheduler.after(scheduler.pick(0, calm), this::strike);
+      scheduler.after(scheduler.pick(0, calm), this::injectFault);
     }
 
-    private void strike() {
+    private void injectFault() {
       if (over) {
         return;
       }

@@ -432,7 +432,7 @@ final class SimRegions {
   /**
    * Requests a split from the region's leader. It may be refused, lost, or have an unknown outcome.
    */
-  void cut(RegionId region, List<Bytes> keys) {
+  void split(RegionId region, List<Bytes> keys) {
     int leader = leaderStore(region);
     if (leader == 0) {
       return;

@@ -79,17 +79,17 @@ class SplitSimulation {
 
     void play() {
       cluster.electMissing();
-      believe(cluster.first);
+      cacheRoute(cluster.first);
       scheduler.runFor(SECOND / 10);
       for (int i = 0; i < 8; i++) {
         scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> next(60));
       }
-      scheduler.after(scheduler.pick(0, SECOND / 10), this::cut);
+      scheduler.after(scheduler.pick(0, SECOND / 10), this::split);
       if (merges) {
         scheduler.after(scheduler.pick(0, SECOND / 10), this::join);
       }
       if (!faultFree) {
-        scheduler.after(scheduler.pick(0, SECOND / 10), this::strike);
+        scheduler.after(scheduler.pick(0, SECOND / 10), this::injectFault);
       }
       scheduler.runFor(4 * SECOND);
       over = true;
@@ -115,23 +115,23 @@ class SplitSimulation {
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 8), this::join);
     }
 
-    private void cut() {
+    private void split() {
       if (over) {
         return;
       }
       List<RegionDescriptor> known = List.copyOf(reported.values());
       RegionDescriptor target = known.get(scheduler.random().nextInt(known.size()));
       List<Bytes> keys = new ArrayList<>();
-      long cuts = scheduler.pick(1, 3);
-      for (int i = 0; i < cuts; i++) {
+      long splits = scheduler.pick(1, 3);
+      for (int i = 0; i < splits; i++) {
         keys.add(key());
       }
       keys.sort(Comparator.naturalOrder());
-      cluster.cut(target.id(), keys);
-      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::cut);
+      cluster.split(target.id(), keys);
+      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::split);
     }
 
-    private void strike() {
+    private void injectFault() {
       if (over) {
         return;
       }
@@ -150,14 +150,14 @@ class SplitSimulation {
         }
       }
       scheduler.after(SECOND / 10, cluster::electMissing);
-      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::strike);
+      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::injectFault);
     }
 
     private Bytes key() {
       return cluster.prefix.concat(Bytes.utf8("k" + (10 + scheduler.pick(0, KEYS - 1))));
     }
 
-    private void believe(RegionDescriptor region) {
+    private void cacheRoute(RegionDescriptor region) {
       for (RegionDescriptor old : List.copyOf(reported.values())) {
         if (old.range().overlaps(region.range())
             && old.epoch().version() > region.epoch().version()) {
@@ -187,7 +187,7 @@ class SplitSimulation {
       if (best == null) {
         throw new AssertionError("nobody owns " + key);
       }
-      believe(best);
+      cacheRoute(best);
       return best;
     }
 
@@ -234,7 +234,7 @@ class SplitSimulation {
                     // Update the map as PD would, from the possibly outdated state of any store.
                     cluster
                         .onDisk((int) scheduler.pick(1, cluster.stores()))
-                        .forEach(this::believe);
+                        .forEach(this::cacheRoute);
                     once.run();
                   })));
       scheduler.after(2 * SECOND, once);
@@ -253,7 +253,7 @@ class SplitSimulation {
             .getRegionError()
             .getEpochMismatch()
             .getCurrentList()
-            .forEach(region -> believe(Wire.region(region)));
+            .forEach(region -> cacheRoute(Wire.region(region)));
       }
     }
 

@@ -99,7 +99,7 @@ class WatchSimulation {
       for (int i = 0; i < 6; i++) {
         scheduler.after(scheduler.pick(0, SECOND), this::watch);
       }
-      scheduler.after(scheduler.pick(0, SECOND / 10), this::cut);
+      scheduler.after(scheduler.pick(0, SECOND / 10), this::split);
       if (merges) {
         scheduler.after(scheduler.pick(0, SECOND / 10), this::join);
       }
@@ -107,7 +107,7 @@ class WatchSimulation {
         scheduler.after(scheduler.pick(0, SECOND), this::forget);
       }
       if (!faultFree) {
-        scheduler.after(scheduler.pick(0, SECOND / 10), this::strike);
+        scheduler.after(scheduler.pick(0, SECOND / 10), this::injectFault);
       }
       scheduler.after(0, this::tick);
       scheduler.runFor(3 * SECOND);
@@ -160,19 +160,19 @@ class WatchSimulation {
           : KeyRange.of(right, left.concat(Bytes.utf8("~")));
     }
 
-    private void cut() {
+    private void split() {
       if (over) {
         return;
       }
       RegionDescriptor target = find(key());
       List<Bytes> keys = new ArrayList<>();
-      long cuts = scheduler.pick(1, 2);
-      for (int i = 0; i < cuts; i++) {
+      long splits = scheduler.pick(1, 2);
+      for (int i = 0; i < splits; i++) {
         keys.add(key());
       }
       keys.sort(Comparator.naturalOrder());
-      cluster.cut(target.id(), keys);
-      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 3), this::cut);
+      cluster.split(target.id(), keys);
+      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 3), this::split);
     }
 
     private void join() {
@@ -192,7 +192,7 @@ class WatchSimulation {
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 3), this::forget);
     }
 
-    private void strike() {
+    private void injectFault() {
       if (over) {
         return;
       }
@@ -209,7 +209,7 @@ class WatchSimulation {
         }
       }
       scheduler.after(SECOND / 10, cluster::electMissing);
-      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::strike);
+      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::injectFault);
     }
 
     private Bytes key() {
@@ -338,21 +338,21 @@ class WatchSimulation {
       KeyRange range = region.descriptor().range();
       ChangeRevision gcSafePoint = ChangeRevision.endOf(Math.max(0, region.gcSafePoint() - 1));
       List<NotedChange> recorded = new ArrayList<>();
-      var notes = region.changeReader().changes(gcSafePoint, region.lastRevision());
-      if (notes.isEmpty()) {
+      var changes = region.changeReader().changes(gcSafePoint, region.lastRevision());
+      if (changes.isEmpty()) {
         return;
       }
-      try (var scan = notes.get()) {
+      try (var scan = changes.get()) {
         for (NotedChange change = scan.next(); change != null; change = scan.next()) {
           if (range.contains(change.key())) {
             recorded.add(change);
           }
         }
       }
-      ChangeReader.Sweep sweep =
+      ChangeReader.Sweep whole =
           region.changeReader().sweep(range, gcSafePoint, region.lastRevision(), 1_000_000);
-      assertThat(sweep.all()).isTrue();
-      assertThat(recorded).as("NotesAgreeWithData").isEqualTo(sweep.changes());
+      assertThat(whole.all()).isTrue();
+      assertThat(recorded).as("NotesAgreeWithData").isEqualTo(whole.changes());
     }
   }
 }

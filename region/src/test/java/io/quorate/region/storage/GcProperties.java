@@ -387,7 +387,7 @@ final class GcProperties {
     }
 
     /** Returns the revisions in the change index under the region's id. */
-    List<Long> notes(Part part) {
+    List<Long> indexedRevisions(Part part) {
       List<Long> revisions = new ArrayList<>();
       SharedStore shared = store.store();
       RegionId id = part.region.descriptor().id();
@@ -441,7 +441,8 @@ final class GcProperties {
               .as("heads of collected keys")
               .allMatch(Objects::isNull);
         }
-        assertThat(notes(part)).allMatch(recorded -> recorded >= part.model.gcSafePoint());
+        assertThat(indexedRevisions(part))
+            .allMatch(recorded -> recorded >= part.model.gcSafePoint());
         assertThat(store.store().changesWholeAbove(part.region.descriptor().id()))
             .hasValue(part.model.gcSafePoint() - 1);
       }

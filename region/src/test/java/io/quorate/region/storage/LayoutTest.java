@@ -157,11 +157,11 @@ class LayoutTest {
     db.setPerfLevel(PerfLevel.ENABLE_COUNT);
     PerfContext reads = db.getPerfContext();
     reads.reset();
-    try (KeyWalk walk =
+    try (KeyWalk scan =
         region.begin().walk(region.descriptor().range(), VersionSource.NEWEST, true)) {
       for (int key = 0; key < keys; key++) {
-        assertThat(walk.next()).isTrue();
-        assertThat(walk.version().value()).isEqualTo(put(key, LONG).value());
+        assertThat(scan.next()).isTrue();
+        assertThat(scan.version().value()).isEqualTo(put(key, LONG).value());
       }
       assertThat(reads.getBlobReadCount()).isEqualTo(keys);
     } finally {

@@ -118,7 +118,7 @@ class LeaseRulesTest {
   }
 
   @Test
-  void theCacheMakesRoomForOtherStateAndTakesItBack() {
+  void theCacheYieldsMemoryToOtherStateAndTakesItBack() {
     RequestMemory accounts = RequestMemory.ofHeap();
     NewestCache cache = new NewestCache(1 << 20);
     ReplicaMemory memory = new ReplicaMemory(accounts, List.of(), cache);

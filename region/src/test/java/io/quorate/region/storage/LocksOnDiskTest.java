@@ -171,7 +171,7 @@ final class LocksOnDiskTest {
   void splitDividesLocksAndMergeUnitesThem() {
     prewrite();
     LockTable whole = region.locks();
-    RegionStore child = cut();
+    RegionStore child = split();
     sameParts(whole, child);
     disk.reopen();
     region = disk.store().open(region.descriptor().id());
@@ -208,7 +208,7 @@ final class LocksOnDiskTest {
         .satisfies(lock -> assertThat(lock.range()).isEqualTo(KeyRange.of(SPLIT_KEY, READ.end())));
   }
 
-  private RegionStore cut() {
+  private RegionStore split() {
     RegionChanges.SplitResult splitResult = region
         .changes()
         .split(

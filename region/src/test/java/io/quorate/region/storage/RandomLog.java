@@ -178,8 +178,8 @@ final class RandomLog {
   private Command lease() {
     long id = leaseId();
     long grant = revision / 40;
-    LeaseRecord home = state.leases().home(id);
-    long granted = home == null ? 0 : home.grantRevision();
+    LeaseRecord owned = state.leases().home(id);
+    long granted = owned == null ? 0 : owned.grantRevision();
     Bytes key = plain.key();
     return switch (random.nextInt(14)) {
       case 0 -> new LeaseOwnerCommand.Grant(id, 5);

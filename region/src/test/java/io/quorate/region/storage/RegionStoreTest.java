@@ -186,7 +186,7 @@ final class RegionStoreTest {
   }
 
   @Test
-  void everyChangeIsNotedUnderItsRevision() throws RocksDBException {
+  void everyChangeIsIndexedUnderItsRevision() throws RocksDBException {
     byte[] record = store
         .database()
         .db()

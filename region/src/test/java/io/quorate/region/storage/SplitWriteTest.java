@@ -18,8 +18,8 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
 import io.quorate.region.storage.column.NewestReader;
-import io.quorate.region.storage.column.RocksWalk;
 import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.column.VersionScan;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ final class SplitWriteTest {
         RegionEpoch.FIRST, List.of(new Split.NewRegion(SPLIT_KEY, CHILD, List.of(81L))));
   }
 
-  private RegionStore cut() {
+  private RegionStore applySplit() {
     RegionChanges.SplitResult splitResult = parent.changes().split(4, 2, split(), log);
     assertThat(splitResult.outcome()).isInstanceOf(Outcome.Split.class);
     assertThat(splitResult.born()).hasSize(1);
@@ -107,7 +107,7 @@ final class SplitWriteTest {
 
   @Test
   void eachPartHasItsKeysAndRefusesTheOthers() {
-    RegionStore child = cut();
+    RegionStore child = applySplit();
 
     assertThat(child.newest(LOW).modRevision()).isEqualTo(5);
     assertThat(put(child, 6, 7, 2, HIGH)).isInstanceOf(Outcome.EpochMismatch.class);
@@ -119,7 +119,7 @@ final class SplitWriteTest {
 
   @Test
   void childContinuesAboveTheParentsRevisionsFromASeededBase() {
-    RegionStore child = cut();
+    RegionStore child = applySplit();
 
     assertThat(child.lastRevision()).isEqualTo(6);
     assertThat(put(child, 6, 6, 2, LOW)).isEqualTo(new Outcome.RevisionTooLow(6));
@@ -133,7 +133,7 @@ final class SplitWriteTest {
   @Test
   void readersDetectOnlySplitsThatRemoveTheirData() {
     long before = parent.readMark();
-    cut();
+    applySplit();
     assertThat(parent.isWholeSince(before)).isTrue();
 
     log.here = true;
@@ -153,7 +153,7 @@ final class SplitWriteTest {
 
   @Test
   void restartFindsBothRegionsAndDoesNotSplitAgain() {
-    cut();
+    applySplit();
     store.reopen();
 
     parent = store.store().open(PARENT);
@@ -170,7 +170,7 @@ final class SplitWriteTest {
 
   @Test
   void theChildRemembersUnderWhichIdsItsOlderChangesLie() {
-    cut();
+    applySplit();
     byte[] record = store.store().database().readMeta(RegionMeta.LINEAGE, CHILD);
     assertThat(record).isNotNull();
     assertThat(Lineage.decode(record == null ? new byte[0] : record))
@@ -213,7 +213,7 @@ final class SplitWriteTest {
     assertThat(store.store().regions()).extracting(RegionDescriptor::id).containsExactly(PARENT);
     assertThat(parent.newest(HIGH).isLive()).isTrue();
 
-    assertThat(RocksWalk.first(
+    assertThat(VersionScan.first(
                 VersionCursor.of(store.store().database(), KeyRange.single(LOW)), Long.MAX_VALUE)
             .isLive())
         .isFalse();
@@ -236,7 +236,7 @@ final class SplitWriteTest {
         parent.summary().counts(),
         parent::gcSafePoint,
         new NewestReader(store.store().database(), () -> false));
-    cut();
+    applySplit();
     store.store().cache().forget(KeyRange.ALL);
 
     assertThat(late.newest(LOW).modRevision()).isEqualTo(5);

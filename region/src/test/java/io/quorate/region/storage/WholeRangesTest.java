@@ -394,20 +394,20 @@ class WholeRangesTest {
     apply(new LeaseKeyCommand.Close(key(0), 7, 1));
     ReadWriteSet.Write keeping = new ReadWriteSet.Write(
         key(1), new WriteLock.Intent(0, false, 0, utf8("kept")), Optional.empty(), true);
-    Command strip = new LeaseKeyCommand.DeleteKeys(key(0), 7, 1);
+    Command deleteKeys = new LeaseKeyCommand.DeleteKeys(key(0), 7, 1);
 
     apply(new Prewrite(
         new LockHolder(TXN, revision, utf8("primary"), 1000),
         new ReadWriteSet(List.of(keeping), List.of()),
         List.of()));
 
-    assertThat(code(apply(strip))).isEqualTo(RefusalCode.LOCKED);
+    assertThat(code(apply(deleteKeys))).isEqualTo(RefusalCode.LOCKED);
     apply(new ResolveLocks(List.of(new ResolveLocks.Resolution(
         TXN, ResolveLocks.Fate.COMMITTED, ++revision, List.of(KeyRange.ALL)))));
     assertThat(region.newest(key(1)))
         .returns(utf8("kept"), Version::value)
         .returns(7L, Version::lease);
-    apply(strip);
+    apply(deleteKeys);
     assertThat(region.head(key(1)).isLive()).isFalse();
   }
 

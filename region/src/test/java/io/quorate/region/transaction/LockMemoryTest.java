@@ -12,8 +12,8 @@ class LockMemoryTest {
   private static final int MB = 1 << 20;
 
   private final LockTable table = new LockTable();
-  private long room = 4 * MB;
-  private final LockMemory memory = new LockMemory(2 * MB, () -> room, () -> Stream.of(table));
+  private long capacity = 4 * MB;
+  private final LockMemory memory = new LockMemory(2 * MB, () -> capacity, () -> Stream.of(table));
   private long now;
 
   private void lock(String name, long start) {
@@ -49,11 +49,11 @@ class LockMemoryTest {
   @Test
   void memoryThatOtherStateHasTakenIsMissingFirstForYoungerTransactions() {
     lock("a", 5);
-    room = 3 * MB;
+    capacity = 3 * MB;
     assertThat(List.of(admits(7, MB), admits(5, MB), admits(9, 100)))
         .containsExactly(false, true, true);
 
-    room = MB;
+    capacity = MB;
     assertThat(List.of(admits(5, MB), admits(9, 100))).containsOnly(false);
   }
 

@@ -15,11 +15,11 @@ final class LockQueueTest {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes B = Bytes.utf8("b");
   private static final TxnId HOLDER = new TxnId(9, 9);
-  private static final long TURN = 40;
+  private static final long PLACE_TIMEOUT = 40;
   private static final long TIMEOUT = 200;
 
   private final LockTable locks = new LockTable();
-  private final LockQueue<String> queue = new LockQueue<>(TURN);
+  private final LockQueue<String> queue = new LockQueue<>(PLACE_TIMEOUT);
 
   private static TxnId txn(long since) {
     return new TxnId(1, since);
@@ -72,10 +72,10 @@ final class LockQueueTest {
     unlock(A);
     assertThat(due(4)).containsExactly("middle");
     // A transaction that does not use its turn cannot block others forever.
-    assertThat(due(4 + TURN - 1)).isEmpty();
-    assertThat(due(4 + TURN)).containsExactly("young");
+    assertThat(due(4 + PLACE_TIMEOUT - 1)).isEmpty();
+    assertThat(due(4 + PLACE_TIMEOUT)).containsExactly("young");
     assertThat(queue.isIdle()).isFalse();
-    assertThat(due(4 + 3 * TURN)).isEmpty();
+    assertThat(due(4 + 3 * PLACE_TIMEOUT)).isEmpty();
     assertThat(queue.isIdle()).isTrue();
   }
 
@@ -139,7 +139,7 @@ final class LockQueueTest {
         new LockChange.Read(new ReadLock(KeyRange.ALL, new LockHolder(HOLDER, 5, B, 1000)), true)));
     add("reads", B, 20, false);
     add("writes", A, 30);
-    assertThat(due(1 + TURN)).containsExactly("reads");
+    assertThat(due(1 + PLACE_TIMEOUT)).containsExactly("reads");
     assertThat(queue.takeAll()).containsExactly("writes");
     assertThat(queue.isIdle()).isTrue();
   }

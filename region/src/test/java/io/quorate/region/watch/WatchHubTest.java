@@ -71,7 +71,7 @@ class WatchHubTest {
   private WatchConnection connection;
   private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
   private final WatchFactory watchFactory = new WatchFactory(SMALL, metrics);
-  private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final List<WatchResponse> observed = new ArrayList<>();
   private boolean ready = true;
   private long compacted;
@@ -102,7 +102,7 @@ class WatchHubTest {
           @Override
           public void flush() {}
         },
-        turns::add,
+        tasks::add,
         () -> {
           whileReading.run();
           return compacted;
@@ -120,9 +120,9 @@ class WatchHubTest {
     disk.close();
   }
 
-  private void turn() {
-    while (!turns.isEmpty()) {
-      turns.remove().run();
+  private void runTasks() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
     }
   }
 
@@ -175,13 +175,13 @@ class WatchHubTest {
     prewrite("b");
     long at = revision;
     long after = put("c", "1");
-    turn();
+    runTasks();
     assertThat(reported(1)).containsExactly("put " + first + " a=1<");
     assertThat(reported(2)).as("no lock in its range").containsExactly("put " + after + " c=1<");
     assertThat(last().getResolved()).isLessThanOrEqualTo(after);
 
     commit("b", at);
-    turn();
+    runTasks();
     assertThat(reported(1))
         .containsExactly(
             "put " + first + " a=1<", "put " + at + " b=txn<", "put " + after + " c=1<");
@@ -196,12 +196,12 @@ class WatchHubTest {
     watch(1, KeyRange.ALL, 1);
     assertThat(reported(1)).containsExactly("put " + first + " a=1<");
     long more = put("d", "1");
-    turn();
+    runTasks();
     assertThat(reported(1)).hasSize(1);
-    assertThat(turns).isEmpty();
+    assertThat(tasks).isEmpty();
 
     commit("b", at);
-    turn();
+    runTasks();
     assertThat(reported(1))
         .containsExactly(
             "put " + first + " a=1<",
@@ -225,7 +225,7 @@ class WatchHubTest {
       }
     };
     watch(1, KeyRange.ALL, 1);
-    turn();
+    runTasks();
     assertThat(readings[0]).isGreaterThanOrEqualTo(2);
     assertThat(reported(1))
         .containsExactly(
@@ -241,12 +241,12 @@ class WatchHubTest {
     for (int i = 0; i < 30; i++) {
       long written = put("k" + i, "some value that takes room");
       expected.add("put " + written + " k" + i + "=some value that takes room<");
-      turn();
+      runTasks();
     }
     assertThat(reported(1)).isEmpty();
 
     commit("b", at);
-    turn();
+    runTasks();
     assertThat(reported(1)).isEqualTo(expected);
   }
 
@@ -255,11 +255,11 @@ class WatchHubTest {
     watch(1, KeyRange.ALL, 1);
     prewrite("b");
     long after = put("c", "1");
-    turn();
+    runTasks();
     assertThat(reported(1)).isEmpty();
 
     apply(new PrimaryTxnCommand.RollBack(TXN, 10, Bytes.utf8("b"), List.of()));
-    turn();
+    runTasks();
     assertThat(reported(1)).containsExactly("put " + after + " c=1<");
   }
 
@@ -272,7 +272,7 @@ class WatchHubTest {
         new WatchSpec(id, range, start, false, false, true, false),
         new RegionId(1),
         store.descriptor().epoch().version());
-    turn();
+    runTasks();
   }
 
   /** Returns the events that a watch has received, as text. */
@@ -316,7 +316,7 @@ class WatchHubTest {
     put("a", "1");
     put("b", "1");
     apply(new DeleteRange(KeyRange.ALL, false));
-    turn();
+    runTasks();
     assertThat(reported(1)).containsExactly("put 12 a=1<", "del 16 a=<1");
     assertThat(last().getResolved()).isEqualTo(16);
   }
@@ -330,10 +330,10 @@ class WatchHubTest {
     watch(2, KeyRange.ALL, 20);
     assertThat(reported(1)).containsExactly("put 14 a=2<1", "put 16 b=3<");
     put("a", "4");
-    turn();
+    runTasks();
     assertThat(reported(2)).isEmpty();
     put("a", "5");
-    turn();
+    runTasks();
     assertThat(reported(1)).endsWith("put 18 a=4<2", "put 20 a=5<4");
     assertThat(reported(2)).containsExactly("put 20 a=5<4");
   }
@@ -345,15 +345,15 @@ class WatchHubTest {
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       expected.add("put " + put("key" + i, "value") + " key" + i + "=value<");
-      turn();
+      runTasks();
     }
     assertThat(reported(1)).isEmpty();
     ready = true;
     connection.wake();
-    turn();
+    runTasks();
     assertThat(reported(1)).isEqualTo(expected);
     put("last", "one");
-    turn();
+    runTasks();
     assertThat(reported(1)).hasSize(41);
   }
 
@@ -365,17 +365,17 @@ class WatchHubTest {
     connection.progress(1);
     hub.resolved(new ResolvedRevision(
         store.descriptor().epoch().version(), resolved, store.appliedIndex(), resolved));
-    turn();
+    runTasks();
     assertThat(last().getResolved()).isEqualTo(resolved);
     compacted = resolved;
     ready = false;
     for (int i = 0; i < 40; i++) {
       put("rare", "value");
-      turn();
+      runTasks();
     }
     ready = true;
     connection.wake();
-    turn();
+    runTasks();
     assertThat(reported(1)).hasSize(40);
   }
 
@@ -387,7 +387,7 @@ class WatchHubTest {
       puts.add(Put.of(Bytes.utf8("k" + i), Bytes.utf8("v")));
     }
     apply(new Txn(List.of(), puts, List.of()));
-    turn();
+    runTasks();
     assertThat(reported(1)).hasSize(30);
     List<WatchResponse> pieces =
         observed.stream().filter(response -> response.getEventsCount() > 0).toList();
@@ -414,7 +414,7 @@ class WatchHubTest {
     compacted = 100;
     connection.create(
         new WatchSpec(3, KeyRange.ALL, 50, false, false, false, true), new RegionId(1), 1);
-    turn();
+    runTasks();
     assertThat(last().getCreated()).isTrue();
     watch(4, KeyRange.ALL, 50);
     assertThat(last().getRefused().getCompacted()).isEqualTo(100);
@@ -459,20 +459,20 @@ class WatchHubTest {
     assertThat(hub.needsResolvedRevision()).isTrue();
     long version = store.descriptor().epoch().version();
     hub.resolved(new ResolvedRevision(version + 1, 99, 5, 0));
-    turn();
+    runTasks();
     assertThat(last().getResolved()).as("of another shape").isNotEqualTo(99);
     // It depends on a command that is applied but not reported yet.
     hub.resolved(new ResolvedRevision(version, 12, 2, 12));
-    turn();
+    runTasks();
     assertThat(last().getResolved()).isNotEqualTo(12);
     put("a", "1");
-    turn();
+    runTasks();
     assertThat(reported(1)).hasSize(1);
     assertThat(last().getResolved()).isEqualTo(12);
     assertThat(hub.needsResolvedRevision()).isFalse();
     int before = observed.size();
     hub.resolved(new ResolvedRevision(version, 50, 2, 12));
-    turn();
+    runTasks();
     assertThat(observed).as("nobody asked").hasSize(before);
   }
 
@@ -483,10 +483,10 @@ class WatchHubTest {
     watch(1, KeyRange.single(Bytes.utf8("a")), 1);
     watch(2, KeyRange.single(Bytes.utf8("x")), 1);
     watch(3, KeyRange.ALL, 1);
-    cut("m");
+    split("m");
     hub.reshaped(new RegionError.EpochMismatch(List.of(store.descriptor()), "cut"));
     put("x", "2");
-    turn();
+    runTasks();
     assertThat(reported(2)).endsWith("put 16 x=2<1");
     assertThat(observed.stream()
             .filter(WatchResponse::hasMoved)
@@ -495,7 +495,7 @@ class WatchHubTest {
         .containsExactlyInAnyOrder(1L, 3L);
     assertThat(connection.watches()).isEqualTo(1);
     hub.end(new RegionError.Unavailable("gone"), /* all= */ true);
-    turn();
+    runTasks();
     assertThat(last().hasMoved()).isTrue();
     assertThat(connection.watches()).isZero();
   }
@@ -511,24 +511,24 @@ class WatchHubTest {
     long at = revision;
     watch(1, KeyRange.ALL, 1);
     long after = put("x", "1");
-    turn();
-    RegionStore child = cut("m");
+    runTasks();
+    RegionStore child = split("m");
     assertThat(child.locks().isEmpty()).isFalse();
     assertThat(store.locks().isEmpty()).isTrue();
     hub.unlocked();
-    turn();
+    runTasks();
     hub.resolved(new ResolvedRevision(
         store.descriptor().epoch().version(), after + 10, store.appliedIndex(), after));
-    turn();
+    runTasks();
     hub.reshaped(new RegionError.EpochMismatch(List.of(store.descriptor()), "cut"));
-    turn();
+    runTasks();
     assertThat(reported(1)).isEmpty();
     assertThat(last().hasMoved()).isTrue();
     assertThat(observed)
         .allSatisfy(response -> assertThat(response.getResolved()).isLessThan(at));
   }
 
-  private RegionStore cut(String at) {
+  private RegionStore split(String at) {
     Split split = new Split(
         store.descriptor().epoch(),
         List.of(new Split.NewRegion(Bytes.utf8(at), new RegionId(2), List.of(22L))));
@@ -549,13 +549,13 @@ class WatchHubTest {
     loseChangeIndex();
     watch(1, store.descriptor().range(), 1);
     expected.add("put " + put("a0", "new") + " a0=new<v18");
-    turn();
+    runTasks();
     assertThat(reported(1)).isEqualTo(expected);
   }
 
   /** Continues with the left part of a split, on a store that no longer has the parent. */
   private void loseChangeIndex() {
-    RegionStore child = cut("m");
+    RegionStore child = split("m");
     try (WriteBatch batch = new WriteBatch()) {
       disk.store()
           .destroy(
@@ -620,13 +620,13 @@ class WatchHubTest {
           new WatchSpec(id, store.descriptor().range(), next, false, false, true, false),
           new RegionId(1),
           store.descriptor().epoch().version());
-      turns.remove().run();
+      tasks.remove().run();
       // The client drops all but the first ten responses.
       observed.subList(Math.min(10, observed.size()), observed.size()).clear();
       received.addAll(reported(id));
       next = Math.max(next, last().getResolved() + 1);
       connection.cancel(id);
-      turn();
+      runTasks();
       observed.clear();
     }
     assertThat(received).isEqualTo(expected);
@@ -656,7 +656,7 @@ class WatchHubTest {
     long again = apply(Put.of(Bytes.utf8("a"), Bytes.utf8("3")));
     RaftDatabase database = disk.database();
     database.db().deleteRange(database.family(StoreDatabase.DATA), new byte[0], new byte[] {-1});
-    turn();
+    runTasks();
     assertThat(reported(1))
         .containsExactly(
             "put " + second + " a=2<1", "del " + deleted + " a=<2", "put " + again + " a=3<");
@@ -669,7 +669,7 @@ class WatchHubTest {
     keys.forEach(key -> put(key, large));
     watch(1, KeyRange.ALL, revision + 1);
     long deleted = apply(new DeleteRange(KeyRange.ALL, false));
-    turn();
+    runTasks();
     watch(2, KeyRange.ALL, deleted);
     List<String> expected =
         keys.stream().map(key -> "del " + deleted + " " + key + "=<" + large).toList();
@@ -682,7 +682,7 @@ class WatchHubTest {
         3,
         new RegionId(1),
         store.descriptor().epoch().version());
-    turn();
+    runTasks();
     assertThat(reported(3)).as("from a sub-revision").isEqualTo(expected.subList(3, 5));
     assertThat(last().getResolved()).isEqualTo(deleted);
   }
@@ -696,9 +696,9 @@ class WatchHubTest {
     put("x", "1");
     compacted = put("x", "2");
     long deleted = apply(new DeleteRange(KeyRange.ALL, false));
-    turn();
+    runTasks();
     long again = put("b", "3");
-    turn();
+    runTasks();
     assertThat(reported(1)).containsExactly("del " + deleted + " b=<2", "put " + again + " b=3<");
   }
 
@@ -727,9 +727,9 @@ class WatchHubTest {
     assertThat(last().hasRefused()).as("an id twice").isTrue();
     connection.cancel(77);
     connection.progress(77);
-    turn();
+    runTasks();
     connection.cancel(1);
-    turn();
+    runTasks();
     assertThat(last().getCancelled()).isTrue();
     watch(1, KeyRange.ALL, 1);
     assertThat(last().getCreated()).as("an id again, after its end").isTrue();
@@ -740,7 +740,7 @@ class WatchHubTest {
     int before = observed.size();
     connection.close();
     put("a", "1");
-    turn();
+    runTasks();
     assertThat(observed).hasSize(before);
   }
 

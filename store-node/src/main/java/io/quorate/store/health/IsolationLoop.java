@@ -14,7 +14,7 @@ import io.quorate.proto.PlacementSilenceResponse;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.store.StoreConfig;
-import io.quorate.store.placement.AddressBook;
+import io.quorate.store.placement.PeerAddressCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class IsolationLoop implements AutoCloseable {
 
   private final StoreId self;
   private final StoreEngine engine;
-  private final AddressBook addresses;
+  private final PeerAddressCache addresses;
   private final ChannelFactory channels;
   private final Supplier<Duration> placementSilence;
   private final IsolationRule rule;
@@ -53,7 +53,7 @@ public final class IsolationLoop implements AutoCloseable {
   private IsolationLoop(
       StoreId self,
       StoreEngine engine,
-      AddressBook addresses,
+      PeerAddressCache addresses,
       ChannelFactory channels,
       Supplier<Duration> placementSilence,
       IsolationRule rule) {
@@ -75,7 +75,7 @@ public final class IsolationLoop implements AutoCloseable {
       StoreConfig config,
       StoreId self,
       StoreEngine engine,
-      AddressBook addresses,
+      PeerAddressCache addresses,
       ChannelFactory channels,
       Supplier<Duration> placementSilence) {
     IsolationLoop loop = new IsolationLoop(

@@ -46,8 +46,8 @@ public final class LeadershipHandoverLoop {
         engine.led().stream().filter(region -> target(region, 0).isPresent()).toList();
     for (int attempt = 0; !left.isEmpty(); attempt++) {
       List<RegionHost> now = left.subList(0, Math.min(AT_ONCE, left.size()));
-      int turn = attempt;
-      now.stream().filter(RegionHost::leading).forEach(region -> request(region, turn));
+      int round = attempt;
+      now.stream().filter(RegionHost::leading).forEach(region -> request(region, round));
       awaitHandedOver(now, Math.min(deadline, System.nanoTime() + RETRY_INTERVAL.toNanos()));
       List<RegionHost> before = left;
       left = before.stream().filter(region -> !isHandedOver(region)).toList();
@@ -65,7 +65,7 @@ public final class LeadershipHandoverLoop {
     return region.leader().filter(leader -> !leader.store().equals(self)).isPresent();
   }
 
-  private Optional<Peer> target(RegionHost region, int turn) {
+  private Optional<Peer> target(RegionHost region, int round) {
     List<Peer> others = new ArrayList<>(region.descriptor().peers());
     others.removeIf(peer -> peer.store().equals(self) || peer.role() == PeerRole.LEARNER);
     if (others.isEmpty()) {
@@ -82,12 +82,12 @@ public final class LeadershipHandoverLoop {
     // Select by region id, so that the leaderships are distributed over the stores. Each attempt
     // selects another
     // replica, since one may be down.
-    long index = region.descriptor().id().value() + turn;
+    long index = region.descriptor().id().value() + round;
     return Optional.of(others.get((int) (index % others.size())));
   }
 
-  private void request(RegionHost region, int turn) {
-    target(region, turn).ifPresent(peer -> {
+  private void request(RegionHost region, int round) {
+    target(region, round).ifPresent(peer -> {
       Futures.ignore(region.transferLeadership(peer).exceptionally(failure -> {
         LOG.debug(
             "leadership transfer failed: region={} to={} cause={}",

@@ -51,7 +51,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final StoreConfig config;
   private final StoreIdentity self;
   private final StoreEngine engine;
-  private final AddressBook addresses;
+  private final PeerAddressCache addresses;
   private final StoreSpace space;
   private final RecoveryOrders recovery;
   private final IdleProcessors processors;
@@ -104,7 +104,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       StoreConfig config,
       StoreIdentity self,
       StoreEngine engine,
-      AddressBook addresses,
+      PeerAddressCache addresses,
       StoreSpace space,
       RecoveryOrders recovery,
       Consumer<StoreStats.Builder> latencies,

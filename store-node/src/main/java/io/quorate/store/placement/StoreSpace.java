@@ -3,7 +3,7 @@ package io.quorate.store.placement;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.gateway.EtcdGateway;
-import io.quorate.model.DeletionRoom;
+import io.quorate.model.DeletionQuota;
 import io.quorate.model.StoreId;
 import io.quorate.proto.HeartbeatResponse;
 import io.quorate.raft.storage.DiskSpace;
@@ -26,7 +26,7 @@ public final class StoreSpace implements AutoCloseable {
     this.disk = disk;
     gate.setSelf(disk.isFull());
     gate.setAvailable(() -> disk.space().available());
-    gate.deletions().setSelf(() -> DeletionRoom.of(disk.space().available(), disk.reserve()));
+    gate.deletions().setSelf(() -> DeletionQuota.of(disk.space().available(), disk.reserve()));
   }
 
   /** Returns the gate that the engine checks before it accepts a write. */

@@ -222,7 +222,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
           request,
           busy("this store already has " + requests.limit() + " bytes of pending requests"));
     } else if (RequestKind.of(request).isForeground()) {
-      beginInTurn(from, request, bytes);
+      beginWhenAdmitted(from, request, bytes);
     } else {
       regions.handle(from, request, response -> finish(response, bytes));
     }
@@ -235,7 +235,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
         && gate.hasWaiting(tenant);
   }
 
-  private void beginInTurn(Envelope from, Request request, int bytes) {
+  private void beginWhenAdmitted(Envelope from, Request request, int bytes) {
     Ticket ticket = new Ticket(tenant, request.getSerializedSize());
     Consumer<Response> sink = response -> {
       finish(response, bytes);

@@ -48,7 +48,7 @@ final class UnwrittenEvents {
   }
 
   /** Returns whether the stream may take events. Otherwise it is woken later. */
-  boolean hasRoom() {
+  boolean hasCapacity() {
     if (!pool.isFull()) {
       return true;
     }

@@ -168,7 +168,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public boolean ready() {
-    return permitted == null && call.isReady() && !ended.get() && unwritten.hasRoom();
+    return permitted == null && call.isReady() && !ended.get() && unwritten.hasCapacity();
   }
 
   @Override

@@ -17,7 +17,7 @@ class CallSlotsTest {
   }
 
   @Test
-  void eachGroupLeavesRoomForTheOthers() {
+  void eachGroupLeavesSlotsForTheOthers() {
     assertThat(takeAll(Principal.ANONYMOUS)).isEqualTo(8);
     assertThat(takeAll(Principal.UNPROVEN)).isZero();
     assertThat(takeAll(Principal.user("alice", 1))).isEqualTo(4);

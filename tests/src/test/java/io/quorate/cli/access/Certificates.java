@@ -22,7 +22,7 @@ final class Certificates {
 
   private final Path directory;
   private final String subject;
-  private final List<String> shapes = new ArrayList<>();
+  private final List<String> chains = new ArrayList<>();
   private int serial;
 
   /**
@@ -46,56 +46,56 @@ final class Certificates {
   }
 
   private void addNames() throws Exception {
-    shape("ordinary", "ca", subject, HERE, "");
-    shape("root", "ca", "/CN=root", HERE, "");
-    shape("no-name", "ca", "/O=root", HERE, "");
-    shape("root-first", "ca", "/CN=root" + subject, HERE, "");
-    shape("other-last", "ca", subject + "/CN=other", HERE, "");
-    shape("two-in-one", "ca", "/CN=root+" + subject.substring(1), HERE, "");
-    shape("name-in-a-value", "ca", subject + "/O=x,CN=root", HERE, "");
+    chain("ordinary", "ca", subject, HERE, "");
+    chain("root", "ca", "/CN=root", HERE, "");
+    chain("no-name", "ca", "/O=root", HERE, "");
+    chain("root-first", "ca", "/CN=root" + subject, HERE, "");
+    chain("other-last", "ca", subject + "/CN=other", HERE, "");
+    chain("two-in-one", "ca", "/CN=root+" + subject.substring(1), HERE, "");
+    chain("name-in-a-value", "ca", subject + "/O=x,CN=root", HERE, "");
   }
 
   private void addHosts() throws Exception {
-    shape("no-host", "ca", subject, "keyUsage=digitalSignature", "");
-    shape("other-address", "ca", subject, "subjectAltName=IP:127.0.0.9", "");
-    shape("only-dns", "ca", subject, "subjectAltName=DNS:localhost", "");
-    shape("dns-beside-other", "ca", subject, "subjectAltName=IP:127.0.0.9,DNS:localhost", "");
-    shape("other-wildcard", "ca", subject, "subjectAltName=DNS:*.example.test", "");
+    chain("no-host", "ca", subject, "keyUsage=digitalSignature", "");
+    chain("other-address", "ca", subject, "subjectAltName=IP:127.0.0.9", "");
+    chain("only-dns", "ca", subject, "subjectAltName=DNS:localhost", "");
+    chain("dns-beside-other", "ca", subject, "subjectAltName=IP:127.0.0.9,DNS:localhost", "");
+    chain("other-wildcard", "ca", subject, "subjectAltName=DNS:*.example.test", "");
   }
 
   private void addLeafDefects() throws Exception {
-    shape("expired", "ca", subject, HERE, EXPIRED);
-    shape("for-servers", "ca", subject, HERE + "\n" + SERVERS_ONLY, "");
-    shape("sha1", "ca", subject, HERE, "-sha1");
-    shape("unknown-extension", "ca", subject, HERE + "\n1.2.3.4=critical,ASN1:NULL", "");
-    shape("revoked", "ca", subject, HERE, "-set_serial 0x" + REVOKED_SERIAL);
-    shape("self-signed", "", subject, HERE, "");
-    shape("trusted-but-expired", "", subject + "/O=expired", HERE, EXPIRED);
+    chain("expired", "ca", subject, HERE, EXPIRED);
+    chain("for-servers", "ca", subject, HERE + "\n" + SERVERS_ONLY, "");
+    chain("sha1", "ca", subject, HERE, "-sha1");
+    chain("unknown-extension", "ca", subject, HERE + "\n1.2.3.4=critical,ASN1:NULL", "");
+    chain("revoked", "ca", subject, HERE, "-set_serial 0x" + REVOKED_SERIAL);
+    chain("self-signed", "", subject, HERE, "");
+    chain("trusted-but-expired", "", subject + "/O=expired", HERE, EXPIRED);
     append("trusted-but-expired.crt", "trusted.pem");
   }
 
   private void addIssuerDefects() throws Exception {
     authority("old", AUTHORITY, EXPIRED);
-    shape("of-expired-authority", "old", subject, HERE, "");
+    chain("of-expired-authority", "old", subject, HERE, "");
     authority("servers", AUTHORITY + "\n" + SERVERS_ONLY, "");
-    shape("of-authority-for-servers", "servers", subject, HERE, "");
+    chain("of-authority-for-servers", "servers", subject, HERE, "");
     authority("plain", "basicConstraints=CA:FALSE", "");
-    shape("of-no-authority", "plain", subject, HERE, "");
+    chain("of-no-authority", "plain", subject, HERE, "");
     authority("narrow", AUTHORITY + ",pathlen:0\nnameConstraints=permitted;DNS:localhost", "");
-    shape("within-constraints", "narrow", subject, HERE + ",DNS:*.localhost", "");
-    shape("beyond-constraints", "narrow", subject, HERE + ",DNS:example.test", "");
-    shape("revoked-serial", "narrow", subject, HERE, "-set_serial 0x" + REVOKED_SERIAL);
+    chain("within-constraints", "narrow", subject, HERE + ",DNS:*.localhost", "");
+    chain("beyond-constraints", "narrow", subject, HERE + ",DNS:example.test", "");
+    chain("revoked-serial", "narrow", subject, HERE, "-set_serial 0x" + REVOKED_SERIAL);
     throughIntermediate("beyond-path-length", "narrow", AUTHORITY);
     throughIntermediate("of-intermediate", "ca", AUTHORITY);
     throughIntermediate("of-intermediate-for-servers", "ca", AUTHORITY + "\n" + SERVERS_ONLY);
   }
 
-  private void throughIntermediate(String shape, String root, String extensions) throws Exception {
-    String name = shape + "-issuer";
+  private void throughIntermediate(String chain, String root, String extensions) throws Exception {
+    String name = chain + "-issuer";
     newKey(name, "ec -pkeyopt ec_paramgen_curve:P-256");
     sign(name, name, root, "/CN=" + directory.getFileName() + "-" + name, extensions, "");
-    shape(shape, name, subject, HERE, "");
-    append(name + ".crt", shape + ".crt");
+    chain(chain, name, subject, HERE, "");
+    append(name + ".crt", chain + ".crt");
   }
 
   private void authority(String name, String extensions, String options) throws Exception {
@@ -104,10 +104,10 @@ final class Certificates {
     append(name + ".crt", "trusted.pem");
   }
 
-  private void shape(String name, String issuer, String names, String extensions, String options)
+  private void chain(String name, String issuer, String names, String extensions, String options)
       throws Exception {
     issue(name, issuer, names, extensions, options);
-    shapes.add(name);
+    chains.add(name);
   }
 
   private void issue(String name, String issuer, String names, String extensions, String options)
@@ -172,11 +172,11 @@ final class Certificates {
 
   /** Returns a caller for each shape. */
   List<Caller> callers() {
-    return shapes.stream().map(this::caller).toList();
+    return chains.stream().map(this::caller).toList();
   }
 
-  Caller caller(String shape) {
+  Caller caller(String chain) {
     return Caller.with(
-        directory.getFileName() + "/" + shape, file(shape + ".crt"), file("leaf.key"));
+        directory.getFileName() + "/" + chain, file(chain + ".crt"), file("leaf.key"));
   }
 }

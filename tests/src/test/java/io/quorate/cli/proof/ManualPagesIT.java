@@ -28,7 +28,7 @@ class ManualPagesIT {
    * from a released one.
    */
   @Test
-  void threeServersAreReplacedInTurn() throws IOException, InterruptedException {
+  void threeServersAreReplacedOneByOne() throws IOException, InterruptedException {
     String machines = """
         declare -A client=([m1]=%d [m2]=%d [m3]=%d) pid
         peer() { echo "http://127.0.0.1:$((${client[$1]} + 1))"; }

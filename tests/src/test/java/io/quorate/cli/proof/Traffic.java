@@ -45,7 +45,7 @@ final class Traffic {
   static void evaluate(RoundReport report, Fault... faults) {
     System.out.println(report.counts() + " " + report.strikes());
     assertThat(report.violations()).isEmpty();
-    assertThat(report.strikes()).extracting(RoundReport.Strike::fault).containsExactly(faults);
+    assertThat(report.strikes()).extracting(RoundReport.Injection::fault).containsExactly(faults);
     assertThat(report.acked())
         .as("too little traffic to prove anything: %s", report)
         .isGreaterThan(ACKED_MIN);

@@ -146,7 +146,7 @@ final class Disturbances {
 
   /** Waits for an operator. One that takes longer runs on beside the next disturbance. */
   private void operate(Coverage.Path path, CompletableFuture<List<OperatorStatus>> started) {
-    run.history().note(path.toString());
+    run.history().log(path.toString());
     List<Long> ids = started.join().stream().map(OperatorStatus::getNumber).toList();
     ids.forEach(id -> running.put(id, path));
     var unused = awaitOrGiveUp(() -> {
@@ -170,7 +170,7 @@ final class Disturbances {
 
   /** Pauses the clients until regions sleep. */
   private void pause() throws Exception {
-    run.history().note("pause of the clients");
+    run.history().log("pause of the clients");
     workload.pause(() -> {
       if (awaitOrGiveUp(run.cluster()::hasSleepingReplicas)) {
         run.coverage().reached(Coverage.Path.SLEEP);
@@ -180,7 +180,7 @@ final class Disturbances {
 
   private void stop(int store, Coverage.Path how) {
     run.cluster().assertHealthy(store);
-    run.history().note(how + " of store " + store);
+    run.history().log(how + " of store " + store);
     if (how == Coverage.Path.STORE_CRASH) {
       // A failed database refuses all further writes, and closes without a sync.
       run.cluster()
@@ -204,7 +204,7 @@ final class Disturbances {
         Collections.shuffle(ends, random);
         LinkFault fault =
             List.of(LinkFault.values()).get(random.nextInt(LinkFault.values().length));
-        run.history().note(fault + " of the link from " + ends.get(0) + " to " + ends.get(1));
+        run.history().log(fault + " of the link from " + ends.get(0) + " to " + ends.get(1));
         fault.inject(network, ends.get(0), ends.get(1));
         run.coverage().reached(fault.isCut() ? Coverage.Path.CUT_LINK : Coverage.Path.SLOW_LINK);
         cut |= fault.isCut();
@@ -220,7 +220,7 @@ final class Disturbances {
   }
 
   private void restartPd() {
-    run.history().note("restart of PD");
+    run.history().log("restart of PD");
     running.clear();
     run.cluster().restartPd();
     run.coverage().reached(Coverage.Path.PD_RESTART);
@@ -234,7 +234,7 @@ final class Disturbances {
         .filter(file -> random.nextDouble() < share)
         .toList();
     run.history()
-        .note("failing writes on store " + store + " to "
+        .log("failing writes on store " + store + " to "
             + files.stream().map(Path::getFileName).toList());
     try {
       ImmutableFiles.set(files);
@@ -258,7 +258,7 @@ final class Disturbances {
    */
   private void removeDirectory(int store) throws IOException {
     run.cluster().assertHealthy(store);
-    run.history().note("missing directory on store " + store);
+    run.history().log("missing directory on store " + store);
     Path database = run.cluster().database(store);
     Path away = Files.move(database, run.directory().resolve("away"));
     // Otherwise a snapshot or a spooled response creates the directory again, and RocksDB writes
@@ -284,7 +284,7 @@ final class Disturbances {
   private void corruptFiles(int store, boolean paused) throws IOException {
     run.cluster().assertHealthy(store);
     String family = List.of("heads", "heads", "data", "changes", "lease").get(random.nextInt(5));
-    run.history().note("corrupt files of " + family + " on store " + store);
+    run.history().log("corrupt files of " + family + " on store " + store);
     run.cluster().engine(store).database().flush();
     processes.killStore(store);
     List<Path> files = filesOf(store, family);

@@ -34,7 +34,7 @@ final class History {
   final Set<Long> endingLeases = ConcurrentHashMap.newKeySet();
 
   /** Disturbances and other notable steps, for the report of a failure. */
-  final Queue<String> notes = new ConcurrentLinkedQueue<>();
+  final Queue<String> events = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong minRevision = new AtomicLong(1);
   private final Map<Bytes, Long> lastWrites = new ConcurrentHashMap<>();
@@ -74,7 +74,7 @@ final class History {
     observations.add(new Observation(what, check));
   }
 
-  void note(String what) {
-    notes.add("revision " + minRevision() + ": " + what);
+  void log(String what) {
+    events.add("revision " + minRevision() + ": " + what);
   }
 }

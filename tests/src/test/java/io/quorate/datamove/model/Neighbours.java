@@ -44,7 +44,7 @@ final class Neighbours {
 
   void disturb() {
     String name = "neighbour-" + created++;
-    run.history().note("life of " + name);
+    run.history().log("life of " + name);
     operator.namespaces().create(name).join();
     try (QuorateClient neighbour = operator.namespace(name)) {
       neighbour.restore(kept).join();

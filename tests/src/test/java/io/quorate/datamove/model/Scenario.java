@@ -92,7 +92,7 @@ final class Scenario {
       throw new AssertionError(
           "seed " + seed + " (repeat with -Dseed=" + seed + "): "
               + reason.substring(0, Math.min(reason.length(), 4_000)) + "\n" + origin + ", "
-              + features + "\n" + String.join("\n", history.notes),
+              + features + "\n" + String.join("\n", history.events),
           e);
     }
   }
@@ -177,14 +177,14 @@ final class Scenario {
     try {
       action.run();
     } catch (QuorateException | BackupException | PlacementException | CompletionException e) {
-      run.history().note("failed: " + e.getMessage());
+      run.history().log("failed: " + e.getMessage());
     }
   }
 
   private void compact(long revision) {
     if (revision > compacted) {
       compacted = revision;
-      run.history().note("compaction at " + revision);
+      run.history().log("compaction at " + revision);
       client.compact(revision);
     }
   }

@@ -33,29 +33,29 @@ import java.util.function.Consumer;
 final class TenantScenario {
   private final TenantCluster cluster;
   private final Random random;
-  private final Consumer<String> notes;
+  private final Consumer<String> events;
   private final UnfairNeighbour neighbour;
   private final List<FairTenant> fair = new ArrayList<>();
   private boolean leaked;
 
-  private TenantScenario(TenantCluster cluster, Random random, Consumer<String> notes) {
+  private TenantScenario(TenantCluster cluster, Random random, Consumer<String> events) {
     this.cluster = cluster;
     this.random = random;
-    this.notes = notes;
+    this.events = events;
     this.neighbour = new UnfairNeighbour(cluster, random);
   }
 
   static void run(long seed, Path directory) {
     Random random = new Random(new SplittableRandom(seed).nextLong());
     ClusterKey key = ClusterKey.random();
-    List<String> notes = new ArrayList<>();
+    List<String> events = new ArrayList<>();
     try {
       FileStorage backup = new DirectoryStorage(directory.resolve("backup"));
       TenantScenario scenario;
       try (TenantCluster cluster = new TenantCluster(key, directory.resolve("cluster"))) {
-        scenario = new TenantScenario(cluster, random, notes::add);
+        scenario = new TenantScenario(cluster, random, events::add);
         scenario.play();
-        notes.add("backup of all");
+        events.add("backup of all");
         var unused = new NamespaceCopies(cluster.operator)
             .backUpAll(backup, (client, place) -> Backup.of(client, place).run());
       }
@@ -66,7 +66,7 @@ final class TenantScenario {
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError(
           "seed " + seed + " (repeat with -Dseed=" + seed + "): " + e + "\n"
-              + String.join("\n", notes),
+              + String.join("\n", events),
           e);
     }
   }
@@ -81,7 +81,7 @@ final class TenantScenario {
     int port = FreePorts.take(1).get(0);
     misbehave("first", port);
 
-    notes.accept("a fair tenant gets the port");
+    events.accept("a fair tenant gets the port");
     cluster.operator.namespaces().drop("first").join();
     neighbour.useOldTokens(create("fair", port));
     fair.add(new FairTenant(cluster, "fair", random));
@@ -91,7 +91,7 @@ final class TenantScenario {
       misbehave("second", FreePorts.take(1).get(0));
       check();
     }
-    notes.accept("quota and rate");
+    events.accept("quota and rate");
     fair.get(0).fillQuota();
     fair.get(0).exceedRate();
     check();
@@ -119,33 +119,33 @@ final class TenantScenario {
 
   private void misbehave(String name, int port) {
     Channel channel = create(name, port);
-    neighbour.moveIn(name, notes);
+    neighbour.moveIn(name, events);
     neighbour.useOldTokens(channel);
     neighbour.useOldTokens(cluster.shared());
-    notes.accept(name + " sends anything");
+    events.accept(name + " sends anything");
     neighbour.sendAnything(name, channel);
     cluster.assertHealthy();
     if (random.nextBoolean()) {
-      notes.accept("restart of the store");
+      events.accept("restart of the store");
       cluster.processes.stopStore(1);
       cluster.processes.startStore(1);
     }
-    notes.accept("a write of the operator");
+    events.accept("a write of the operator");
     cluster.operator.blocking().put(Bytes.utf8("app/1"), Bytes.utf8(FairTenant.SECRET));
   }
 
   private void check() {
-    notes.accept("work of the fair tenant");
+    events.accept("work of the fair tenant");
     neighbour.useOldTokens(cluster.shared());
     for (int round = 0; round < 2; round++) {
       fair.forEach(FairTenant::work);
     }
-    noteLeaks();
+    recordLeaks();
     cluster.assertHealthy();
   }
 
   private void restore(FileStorage backup, TenantCluster restored) {
-    notes.accept("restore of all");
+    events.accept("restore of all");
     QuorateClient operator = restored.client(restored.config());
     var unused = new NamespaceCopies(operator).restoreAll(backup, (client, place) -> {
       // As the command does: the revisions of the operator's own cluster are trusted.
@@ -160,15 +160,15 @@ final class TenantScenario {
       tenant.assertEqualsModel(restored.clientOf(tenant.name + "/root"));
     }
     neighbour.useOldTokens(restored.shared());
-    noteLeaks();
+    recordLeaks();
     assertThat(leaked).as("a value reached the neighbour").isFalse();
   }
 
   /** A leak does not end the run, which may find more. */
-  private void noteLeaks() {
+  private void recordLeaks() {
     for (String method : neighbour.takeLeaks()) {
       leaked = true;
-      notes.accept("LEAK: " + method + " returned a value of another tenant");
+      events.accept("LEAK: " + method + " returned a value of another tenant");
     }
   }
 }

@@ -82,15 +82,15 @@ final class UnfairNeighbour {
    * Has the operator restore an altered backup into its new namespace, and logs in with what that
    * has brought.
    */
-  void moveIn(String name, Consumer<String> notes) {
+  void moveIn(String name, Consumer<String> events) {
     AlteredBackup backup = AlteredBackup.draw(random);
-    notes.accept(name + " brings " + backup.keys() + " and "
+    events.accept(name + " brings " + backup.keys() + " and "
         + backup.users().message(/* hashes= */ true).getUsers(0).getPasswordHash());
     try (QuorateClient own = cluster.operator.namespace(name)) {
       try {
         var unused = Restore.of(backup, own).run();
       } catch (BackupException | CompletionException refused) {
-        notes.accept("its restore is refused: " + refused.getMessage());
+        events.accept("its restore is refused: " + refused.getMessage());
       }
       TenantCluster.administerAtOnce(
           own, TenantCluster.addUser("root"), TenantCluster.addUser("a"), "role_add {name: 'a'}");
@@ -106,7 +106,7 @@ final class UnfairNeighbour {
     try {
       tokens.add(0, cluster.login(name + "/" + AlteredBackup.USER, SHORT_TIMEOUT));
     } catch (StatusRuntimeException refused) {
-      notes.accept("its login fails: " + refused.getMessage());
+      events.accept("its login fails: " + refused.getMessage());
     }
   }
 

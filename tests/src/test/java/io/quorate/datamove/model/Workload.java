@@ -287,7 +287,7 @@ final class Workload {
           range.start().concat(Bytes.utf8("%0700d".formatted(i))), Bytes.utf8(i + ".".repeat(60)));
     }
     history.imported.putAll(entries);
-    history.note("import of " + entries.size() + " keys into " + range);
+    history.log("import of " + entries.size() + " keys into " + range);
     try (BulkImport load = BulkImport.open(run.cluster().client(), run.directory())) {
       for (Map.Entry<Bytes, Bytes> entry : entries.entrySet()) {
         load.add(entry.getKey(), entry.getValue());

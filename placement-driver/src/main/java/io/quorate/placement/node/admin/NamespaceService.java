@@ -148,11 +148,11 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
           "a namespace with a root needs --cluster-key FILE at every placement driver and store")));
     }
     if (request.getRoot().getPassword().isEmpty()) {
-      return createInTurn(request);
+      return createSerially(request);
     }
     return hash.orElseThrow()
         .apply(request.getRoot().getPassword())
-        .thenCompose(hashed -> createInTurn(request.toBuilder()
+        .thenCompose(hashed -> createSerially(request.toBuilder()
             .setRoot(request.getRoot().toBuilder().setPassword(hashed))
             .build()))
         .exceptionally(failure -> Optional.of(notHashed(Futures.cause(failure))));
@@ -170,11 +170,11 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
    * All creations need the same next region. Without an order, new callers would take it from those
    * that have backed off.
    */
-  private synchronized CompletableFuture<Optional<PlacementError>> createInTurn(
+  private synchronized CompletableFuture<Optional<PlacementError>> createSerially(
       ChangeNamespaceRequest request) {
     long deadline = System.nanoTime() + CREATION_WAIT_NANOS;
     CompletableFuture<Optional<PlacementError>> created = lastCreation
-        .thenComposeAsync(turn -> change(request), ForkJoinPool.commonPool())
+        .thenComposeAsync(previous -> change(request), ForkJoinPool.commonPool())
         .thenCompose(error -> error.equals(Optional.of(waiting()))
             ? awaitRegion(deadline).thenCompose(waited -> change(request))
             : CompletableFuture.completedFuture(error));

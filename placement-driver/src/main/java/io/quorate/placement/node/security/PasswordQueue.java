@@ -39,11 +39,11 @@ final class PasswordQueue<T> {
 
   /** Removes the next password. The queue must not be empty. */
   T remove() {
-    return takeTurn(
-        queues, Map::isEmpty, clients -> takeTurn(clients, Deque::isEmpty, Deque::remove));
+    return takeNext(
+        queues, Map::isEmpty, clients -> takeNext(clients, Deque::isEmpty, Deque::remove));
   }
 
-  private static <K, V, T> T takeTurn(Map<K, V> line, Predicate<V> isEmpty, Function<V, T> take) {
+  private static <K, V, T> T takeNext(Map<K, V> line, Predicate<V> isEmpty, Function<V, T> take) {
     K first = line.keySet().iterator().next();
     V waiting = Objects.requireNonNull(line.remove(first));
     T taken = take.apply(waiting);

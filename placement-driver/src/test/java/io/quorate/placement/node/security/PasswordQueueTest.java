@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PasswordQueueTest {
   @Test
-  void aFloodOfLoginsDelaysAnotherClientByOneTurn() {
+  void aFloodOfLoginsDelaysAnotherClientByOneLogin() {
     PasswordQueue<String> queue = new PasswordQueue<>();
     for (int i = 0; i < PasswordQueue.NAMESPACE_MAX; i++) {
       assertThat(queue.add(0, "flood", "wrong")).isEmpty();

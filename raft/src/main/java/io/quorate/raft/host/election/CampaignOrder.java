@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
  * @param roundTripMillis the measured time to the farthest voter
  */
 public record CampaignOrder(long roundTripMillis) {
-  private static final long LOCAL_TURN_MILLIS = 100;
+  private static final long LOCAL_SLOT_MILLIS = 100;
 
   /** Includes the fsync of the votes. */
   static final long LOCAL_ELECTION_MILLIS = 500;
@@ -27,7 +27,7 @@ public record CampaignOrder(long roundTripMillis) {
   private static final int ROUND_TRIPS_PER_TIMEOUT = 10;
 
   /** After this time, only the election timeouts start further elections. */
-  static final long LAST_TURN_MILLIS = 3_000;
+  static final long LAST_SLOT_MILLIS = 3_000;
 
   private static final int MAX_DOUBLINGS = 4;
 
@@ -44,8 +44,8 @@ public record CampaignOrder(long roundTripMillis) {
   }
 
   /** Returns the time for one replica to ask the others for their pre-votes. */
-  public long turnMillis() {
-    return LOCAL_TURN_MILLIS + roundTripMillis;
+  public long slotMillis() {
+    return LOCAL_SLOT_MILLIS + roundTripMillis;
   }
 
   /** Returns the time for a candidate to win the pre-vote and the election. */
@@ -72,11 +72,11 @@ public record CampaignOrder(long roundTripMillis) {
    * @param waitedMillis time since the failure
    */
   public Step step(int place, OptionalLong electingMillis, long waitedMillis) {
-    if (waitedMillis > LAST_TURN_MILLIS) {
+    if (waitedMillis > LAST_SLOT_MILLIS) {
       return Step.END;
     }
     return electingMillis.isPresent()
-            && electingMillis.getAsLong() < electionMillis() + 2 * turnMillis() * place
+            && electingMillis.getAsLong() < electionMillis() + 2 * slotMillis() * place
         ? Step.WAIT
         : Step.PRE_VOTE;
   }
@@ -97,7 +97,7 @@ public record CampaignOrder(long roundTripMillis) {
    * @param electingMillis see {@link #step}
    */
   public boolean overtakes(OptionalLong preVoteMillis, OptionalLong electingMillis) {
-    return preVoteMillis.orElse(Long.MAX_VALUE) >= turnMillis()
+    return preVoteMillis.orElse(Long.MAX_VALUE) >= slotMillis()
         && electingMillis.orElse(Long.MAX_VALUE) >= electionMillis();
   }
 

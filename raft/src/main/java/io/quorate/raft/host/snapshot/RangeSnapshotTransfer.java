@@ -319,7 +319,7 @@ public final class RangeSnapshotTransfer {
   private void sendOrReportFailure(Offer offer, SnapshotOutput out) {
     long startedAt = System.nanoTime();
     try {
-      makeRoom(offer).forEach(Offer::close);
+      evictFor(offer).forEach(Offer::close);
       long bytes = send(offer.snapshot, out);
       LOG.info(
           "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
@@ -347,7 +347,7 @@ public final class RangeSnapshotTransfer {
    * Returns the least recently used offers whose files must be deleted. They keep holding their
    * logs until they expire.
    */
-  private List<Offer> makeRoom(Offer next) {
+  private List<Offer> evictFor(Offer next) {
     lock.lock();
     try {
       next.written = true;

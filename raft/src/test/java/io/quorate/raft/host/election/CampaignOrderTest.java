@@ -66,7 +66,7 @@ class CampaignOrderTest {
   @Test
   void aDistantCandidateHasTimeForItsPreVoteAndItsElection() {
     long twoRoundTrips = 600;
-    assertThat(DISTANT.turnMillis()).isGreaterThan(DISTANT.roundTripMillis());
+    assertThat(DISTANT.slotMillis()).isGreaterThan(DISTANT.roundTripMillis());
     assertThat(LOCAL.step(0, OptionalLong.of(twoRoundTrips), 700)).isEqualTo(Step.PRE_VOTE);
     assertThat(DISTANT.step(0, OptionalLong.of(twoRoundTrips), 700)).isEqualTo(Step.WAIT);
     assertThat(DISTANT.refusesPreVotes(0, twoRoundTrips)).isTrue();
@@ -87,8 +87,8 @@ class CampaignOrderTest {
   }
 
   @Test
-  void theTurnsEnd() {
-    assertThat(LOCAL.step(0, OptionalLong.empty(), CampaignOrder.LAST_TURN_MILLIS + 1))
+  void theSlotsEnd() {
+    assertThat(LOCAL.step(0, OptionalLong.empty(), CampaignOrder.LAST_SLOT_MILLIS + 1))
         .isEqualTo(Step.END);
   }
 

@@ -151,7 +151,7 @@ class ReadIndexServiceTest {
   }
 
   @Test
-  void leaderThatItselfPromisedALaterTermNeedsAllOthersAndSoLoses() {
+  void leaderThatItselfVotedInALaterTermNeedsAllOthersAndSoLoses() {
     group.highestVoteTerm = 6;
     CompletableFuture<ReadPoint> read = readIndexService.arrive();
     group.respond(TWO, false);

@@ -34,7 +34,7 @@ import org.rocksdb.WriteBatch;
 class RangeSnapshotTransferTest {
   private static final GroupId GROUP = new GroupId(7);
   private static final PeerIds PEERS = new PeerIds(1);
-  private static final SnapshotMetadata NOTE = new SnapshotMetadata(
+  private static final SnapshotMetadata METADATA = new SnapshotMetadata(
       5,
       2,
       Membership.ofVoters(List.of(new ReplicaId(1, 11), new ReplicaId(2, 12))),
@@ -213,7 +213,7 @@ class RangeSnapshotTransferTest {
   }
 
   @Test
-  void theFilesOfSentSnapshotsMakeRoomForNewOnes() throws IOException {
+  void newSnapshotsEvictTheFilesOfSentOnes() throws IOException {
     Machine machine = new Machine();
     RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
     String first = offer(exchange, machine);
@@ -270,7 +270,9 @@ class RangeSnapshotTransferTest {
   }
 
   private static String offer(RangeSnapshotTransfer exchange, GroupId group, Machine machine) {
-    return exchange.offer(group, machine, PEERS, NOTE, pinned -> NOTE, 1).generateURIForCopy();
+    return exchange
+        .offer(group, machine, PEERS, METADATA, pinned -> METADATA, 1)
+        .generateURIForCopy();
   }
 
   private static Output fetch(RangeSnapshotTransfer exchange, String uri) {

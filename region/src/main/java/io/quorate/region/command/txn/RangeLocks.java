@@ -66,16 +66,16 @@ final class RangeLocks {
   static Step next(VersionSource state, WriteLock lock, long revision, int maxKeys) {
     List<KeyVersion> keys = new ArrayList<>();
     int bytes = 0;
-    try (KeyWalk walk = state.walk(lock.range(), VersionSource.NEWEST, /* values= */ false)) {
-      while (walk.next()) {
+    try (KeyWalk scan = state.walk(lock.range(), VersionSource.NEWEST, /* values= */ false)) {
+      while (scan.next()) {
         // Only live keys count: garbage collection may have removed tombstones on some replicas.
-        if (walk.isLive()) {
+        if (scan.isLive()) {
           if (keys.size() == maxKeys || bytes >= STEP_BYTES) {
-            KeyRange rest = new KeyRange(walk.key(), lock.range().end());
+            KeyRange rest = new KeyRange(scan.key(), lock.range().end());
             return new Step(
                 keys, Optional.of(part(lock, rest, lock.intent().sub() + keys.size(), revision)));
           }
-          KeyVersion live = new KeyVersion(walk.key(), walk.version());
+          KeyVersion live = new KeyVersion(scan.key(), scan.version());
           keys.add(live);
           bytes += live.key().length();
         }

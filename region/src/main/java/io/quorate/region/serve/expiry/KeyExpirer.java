@@ -10,7 +10,7 @@ import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.oracle.Oracle;
-import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
@@ -51,7 +51,7 @@ public final class KeyExpirer {
   private final Oracle oracle;
   private final Executor scanThreads;
   private final InternalCommands commands;
-  private final BackgroundTurns turns;
+  private final BackgroundSlots slots;
 
   /** Null unless this replica is the leader. */
   private @Nullable Work work;
@@ -78,8 +78,8 @@ public final class KeyExpirer {
       Oracle oracle,
       Executor scanThreads,
       InternalCommands commands,
-      BackgroundTurns turns) {
-    this.turns = turns;
+      BackgroundSlots slots) {
+    this.slots = slots;
     this.context = context;
     this.clock = clock;
     this.oracle = oracle;
@@ -219,8 +219,8 @@ public final class KeyExpirer {
     if (current.proposing) {
       return;
     }
-    boolean yields = turns.isContended()
-        && current.queue.nextDeadline() > now() - BackgroundTurns.MAX_YIELD_MILLIS;
+    boolean yields = slots.isContended()
+        && current.queue.nextDeadline() > now() - BackgroundSlots.MAX_YIELD_MILLIS;
     List<ExpireKeys.Expired> expired = current.queue.takeExpired(
         now(), yields || current.refused ? SHORT_COMMAND_BYTES : COMMAND_BYTES);
     if (expired.isEmpty()) {
@@ -229,7 +229,7 @@ public final class KeyExpirer {
     current.proposing = true;
     // Without a backlog the command is small, and its keys should not wait for other regions.
     if (yields && current.queue.nextDeadline() <= now()) {
-      turns.run(BackgroundBudget.Work.EXPIRY, done -> submit(current, expired, done));
+      slots.run(BackgroundBudget.Work.EXPIRY, done -> submit(current, expired, done));
     } else {
       submit(current, expired, () -> {});
     }

@@ -69,7 +69,7 @@ public final class LeaseHandover {
   /** Called on the leader after a split or a step of a merge. */
   public void onRangeChanged() {
     RegionStore store = context.store();
-    RegionStore.Shape shape = store.epochState();
+    RegionStore.Shape epochState = store.epochState();
     MergeState merge = store.mergeState();
     List<Remaining> before = leases.remainingTimes();
     leases.onRangeChanged();
@@ -80,15 +80,16 @@ public final class LeaseHandover {
           .frozen()
           .ifPresent(by ->
               exchange.offer(Source.ofMerge(by.left(), by.generation()), before, context.now()));
-      if (shape.grownAt() > version) {
+      if (epochState.grownAt() > version) {
         merge.decisions().stream()
             .filter(MergeState.Decision::committed)
             .mapToLong(MergeState.Decision::generation)
             .max()
-            .ifPresent(generation -> request(Source.ofMerge(shape.descriptor().id(), generation)));
+            .ifPresent(
+                generation -> request(Source.ofMerge(epochState.descriptor().id(), generation)));
       }
     }
-    version = shape.descriptor().epoch().version();
+    version = epochState.descriptor().epoch().version();
   }
 
   private void offerToChildren(List<Remaining> moved) {

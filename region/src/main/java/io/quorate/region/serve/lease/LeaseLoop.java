@@ -10,7 +10,7 @@ import io.quorate.region.command.Result;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
-import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
@@ -39,17 +39,17 @@ public final class LeaseLoop {
   private static final int MAX_PER_STEP = 256;
 
   /** The same for one turn, while clients are active. */
-  private static final int MAX_PER_TURN = 16;
+  private static final int MAX_PER_SLOT = 16;
 
   private final RegionContext context;
   private final RegionStore store;
   private final SharedLeaseContext shared;
   private final InternalCommands commands;
-  private final BackgroundTurns turns;
+  private final BackgroundSlots slots;
   private final LeaseQueries queries;
 
   /** Whether a backlog of expired leases waits for a turn, or has one. */
-  private boolean inTurns;
+  private boolean awaitingSlot;
   /** Null unless this replica is the leader. */
   private @Nullable LeaseExpiryTracker tracker;
   /** Leases that are being revoked. Thread-safe. */
@@ -70,15 +70,15 @@ public final class LeaseLoop {
         context,
         shared,
         commands,
-        new BackgroundTurns(context, new BackgroundBudget(), (nanos, task) -> task.run()));
+        new BackgroundSlots(context, new BackgroundBudget(), (nanos, task) -> task.run()));
   }
 
   public LeaseLoop(
       RegionContext context,
       SharedLeaseContext shared,
       InternalCommands commands,
-      BackgroundTurns turns) {
-    this.turns = turns;
+      BackgroundSlots slots) {
+    this.slots = slots;
     this.context = context;
     this.store = context.store();
     this.shared = shared;
@@ -121,12 +121,12 @@ public final class LeaseLoop {
    * and adds new ones.
    */
   public void onRangeChanged() {
-    LeaseExpiryTracker led = tracker;
-    if (led == null) {
+    LeaseExpiryTracker current = tracker;
+    if (current == null) {
       return;
     }
     KeyRange range = context.descriptor().range();
-    led.retain(range);
+    current.retain(range);
     revoking.keySet().removeIf(id -> !LeaseRecord.isOwnedBy(range, id));
     revokers.entrySet().removeIf(entry -> {
       boolean moved = !LeaseRecord.isOwnedBy(range, entry.getKey());
@@ -136,7 +136,7 @@ public final class LeaseLoop {
       return moved;
     });
     for (LeaseRecord lease : store.leaseRecords().owned(range, Integer.MAX_VALUE)) {
-      led.inherit(lease, context.now());
+      current.inherit(lease, context.now());
       recordState(lease);
     }
     settle();
@@ -151,12 +151,12 @@ public final class LeaseLoop {
   }
 
   List<Remaining> remainingTimes() {
-    LeaseExpiryTracker led = tracker;
-    if (led == null) {
+    LeaseExpiryTracker current = tracker;
+    if (current == null) {
       return List.of();
     }
-    shared.lastOutage().ifPresent(led::onOutage);
-    return led.remainingTimes(context.now());
+    shared.lastOutage().ifPresent(current::onOutage);
+    return current.remainingTimes(context.now());
   }
 
   boolean owns(long id) {
@@ -164,9 +164,9 @@ public final class LeaseLoop {
   }
 
   void shorten(List<Remaining> times) {
-    LeaseExpiryTracker led = tracker;
-    if (led != null) {
-      times.forEach(time -> led.shorten(time, context.now()));
+    LeaseExpiryTracker current = tracker;
+    if (current != null) {
+      times.forEach(time -> current.shorten(time, context.now()));
       settle();
     }
   }
@@ -178,15 +178,15 @@ public final class LeaseLoop {
 
   /** Called after the log has changed leases, in log order. */
   public void onChanged(List<LeaseChange.Home> changes) {
-    LeaseExpiryTracker led = tracker;
-    if (led == null) {
+    LeaseExpiryTracker current = tracker;
+    if (current == null) {
       return;
     }
     for (LeaseChange.Home change : changes) {
       LeaseRecord now = change.now();
       if (now == null) {
         shared.count(SharedLeaseContext.Count.ENDED, 1);
-        led.forget(change.lease());
+        current.forget(change.lease());
         revoking.remove(change.lease());
         List<Call> waiters = revokers.remove(change.lease());
         if (waiters != null) {
@@ -194,7 +194,7 @@ public final class LeaseLoop {
               call -> call.respond(LeaseMessages.gone(change.lease(), store.lastRevision())));
         }
       } else {
-        led.learn(now, context.now());
+        current.learn(now, context.now());
         recordState(now);
       }
     }
@@ -210,10 +210,10 @@ public final class LeaseLoop {
 
   /** Updates when the next tick is due. Must be called after every change of the tracker. */
   private void settle() {
-    LeaseExpiryTracker led = tracker;
-    OptionalLong next = led == null ? OptionalLong.empty() : led.nextAt();
+    LeaseExpiryTracker current = tracker;
+    OptionalLong next = current == null ? OptionalLong.empty() : current.nextAt();
     nextAt = next.orElse(0);
-    count = led == null ? 0 : led.size();
+    count = current == null ? 0 : current.size();
     waits = next.isPresent() || !revokers.isEmpty();
   }
 
@@ -228,7 +228,7 @@ public final class LeaseLoop {
    */
   public void tick(long now) {
     expireRevokers(now);
-    if (!inTurns) {
+    if (!awaitingSlot) {
       step(now, () -> {});
     }
     settle();
@@ -250,27 +250,27 @@ public final class LeaseLoop {
    * @param done called when the revocations have ended
    */
   private void step(long now, Runnable done) {
-    LeaseExpiryTracker led = tracker;
+    LeaseExpiryTracker current = tracker;
     long late = lateness(now);
-    inTurns = false;
-    if (led == null || late < 0) {
+    awaitingSlot = false;
+    if (current == null || late < 0) {
       return;
     }
-    boolean yields = turns.isContended()
-        && late < TimeUnit.MILLISECONDS.toNanos(BackgroundTurns.MAX_YIELD_MILLIS);
-    int allowed = shared.quota().take(now, yields ? MAX_PER_TURN : MAX_PER_STEP);
-    shared.lastOutage().ifPresent(led::onOutage);
-    LeaseExpiryTracker.Step step = led.step(now, allowed);
+    boolean yields = slots.isContended()
+        && late < TimeUnit.MILLISECONDS.toNanos(BackgroundSlots.MAX_YIELD_MILLIS);
+    int allowed = shared.quota().take(now, yields ? MAX_PER_SLOT : MAX_PER_STEP);
+    shared.lastOutage().ifPresent(current::onOutage);
+    LeaseExpiryTracker.Step step = current.step(now, allowed);
     shared.quota().giveBack(allowed - step.expired().size());
     shared.count(SharedLeaseContext.Count.EXPIRED, step.expired().size());
     long term = context.term();
-    inTurns = yields && step.expired().size() == MAX_PER_TURN;
-    Runnable next = inTurns ? this::awaitTurn : () -> {};
+    awaitingSlot = yields && step.expired().size() == MAX_PER_SLOT;
+    Runnable next = awaitingSlot ? this::awaitSlot : () -> {};
     AtomicInteger left = new AtomicInteger(step.expired().size());
     for (LeaseRecord lease : step.expired()) {
       commands.submit(
           new LeaseOwnerCommand.Revoke(lease.id(), lease.grantRevision(), term), response -> {
-            onEnded(led, lease, response);
+            onEnded(current, lease, response);
             if (left.decrementAndGet() == 0) {
               done.run();
               next.run();
@@ -281,21 +281,21 @@ public final class LeaseLoop {
       commands.submit(new LeaseOwnerCommand.Checkpoint(term, step.notes()), response -> {
         boolean mayExist = !LeaseMessages.isRefused(response);
         step.notes()
-            .forEach(
-                checkpoint -> led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
+            .forEach(checkpoint ->
+                current.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
       });
     }
     settle();
   }
 
-  private void awaitTurn() {
-    turns.run(BackgroundBudget.Work.LEASE_EXPIRY, done -> step(context.now(), done));
+  private void awaitSlot() {
+    slots.run(BackgroundBudget.Work.LEASE_EXPIRY, done -> step(context.now(), done));
   }
 
-  private void onEnded(LeaseExpiryTracker led, LeaseRecord lease, Response response) {
+  private void onEnded(LeaseExpiryTracker current, LeaseRecord lease, Response response) {
     if (!response.hasLease()) {
       // Whatever the outcome is, the lease stays expired and its revocation is proposed again.
-      led.notEnded(lease.id(), lease.grantRevision(), context.now());
+      current.notEnded(lease.id(), lease.grantRevision(), context.now());
       settle();
     }
   }
@@ -339,7 +339,7 @@ public final class LeaseLoop {
   }
 
   private boolean waitsForKeys(Call call, Outcome outcome) {
-    LeaseExpiryTracker led = tracker;
+    LeaseExpiryTracker current = tracker;
     if (!(call.command() instanceof LeaseOwnerCommand.Revoke revoke)
         || !(outcome instanceof Outcome.Done done)
         || !(done.result() instanceof Result.Leased leased)
@@ -349,11 +349,11 @@ public final class LeaseLoop {
     }
     // After a split another region may own the lease. This one does not learn then when the keys
     // are deleted.
-    if (led == null || !LeaseRecord.isOwnedBy(context.descriptor().range(), revoke.id())) {
+    if (current == null || !LeaseRecord.isOwnedBy(context.descriptor().range(), revoke.id())) {
       call.fail(continues());
       return true;
     }
-    if (led.lease(revoke.id()) == null) {
+    if (current.lease(revoke.id()) == null) {
       return false;
     }
     shared.count(SharedLeaseContext.Count.REVOKED, 1);

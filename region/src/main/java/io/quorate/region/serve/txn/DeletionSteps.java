@@ -13,7 +13,7 @@ import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
 import io.quorate.region.oracle.Oracle;
-import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
@@ -60,7 +60,7 @@ public final class DeletionSteps {
   private final Oracle oracle;
   private final WriteQueue writes;
   private final InternalCommands commands;
-  private final BackgroundTurns turns;
+  private final BackgroundSlots slots;
   private final Counter counter;
   private final LongPredicate chargeSpace;
 
@@ -73,7 +73,7 @@ public final class DeletionSteps {
       Oracle oracle,
       WriteQueue writes,
       InternalCommands commands,
-      BackgroundTurns turns,
+      BackgroundSlots slots,
       Counter counter,
       LongPredicate chargeSpace) {
     this.chargeSpace = chargeSpace;
@@ -81,7 +81,7 @@ public final class DeletionSteps {
     this.oracle = oracle;
     this.writes = writes;
     this.commands = commands;
-    this.turns = turns;
+    this.slots = slots;
     this.counter = counter;
   }
 
@@ -102,12 +102,12 @@ public final class DeletionSteps {
       // Reads wait until the first step has marked the lock as committed.
       submit(call, command, stepKeys(), () -> {});
     } else {
-      turns.run(Work.DELETION, done -> continueIfSpace(call, command, done));
+      slots.run(Work.DELETION, done -> continueIfSpace(call, command, done));
     }
   }
 
   private int stepKeys() {
-    return turns.isContended() ? SHORT_STEP_KEYS : STEP_KEYS;
+    return slots.isContended() ? SHORT_STEP_KEYS : STEP_KEYS;
   }
 
   /** Without disk space the range stays deleted under its lock, and the sender repeats the step. */

@@ -93,9 +93,9 @@ public final class ResolvedRevisionLoop {
     List<? extends WatchedRegion> led =
         regions.stream().filter(WatchedRegion::leading).toList();
     int stride = 1 + led.size() / UNWATCHED_PER_ROUND;
-    long turn = rounds.getAndIncrement() % stride;
+    long offset = rounds.getAndIncrement() % stride;
     List<WatchedRegion> due = IntStream.range(0, led.size())
-        .filter(i -> i % stride == turn || led.get(i).watches().isUsed())
+        .filter(i -> i % stride == offset || led.get(i).watches().isUsed())
         .<WatchedRegion>mapToObj(led::get)
         .toList();
     followers.broadcast(due);

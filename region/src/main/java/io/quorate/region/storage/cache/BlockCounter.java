@@ -42,7 +42,7 @@ public final class BlockCounter implements KeyCounter {
   }
 
   /** Keys counted one by one. */
-  private record Walked(Bytes end, long live, int seen) {}
+  private record Scanned(Bytes end, long live, int seen) {}
 
   @Override
   public boolean advance(int keys) {
@@ -56,50 +56,50 @@ public final class BlockCounter implements KeyCounter {
       } else if (section instanceof KeyCounts.Measurement measurement) {
         seen += measure(measurement);
       } else if (section instanceof KeyCounts.Unknown unknown) {
-        seen += walk(unknown.end());
+        seen += scan(unknown.end());
       }
     }
     return done;
   }
 
   private int measure(KeyCounts.Measurement measurement) {
-    Walked walked = new Walked(measurement.range().end(), -1, 0);
+    Scanned scanned = new Scanned(measurement.range().end(), -1, 0);
     boolean isRight;
     try {
-      walked = walk(measurement.range(), measurement.revision(), counts.blockKeys());
+      scanned = scan(measurement.range(), measurement.revision(), counts.blockKeys());
     } finally {
       // Below the GC safe point, keys that were overwritten since may be missing.
       boolean isWhole = gcSafePoint.getAsLong() <= measurement.revision();
-      isRight = counts.end(measurement, walked.end(), isWhole ? walked.live() : -1);
+      isRight = counts.end(measurement, scanned.end(), isWhole ? scanned.live() : -1);
     }
     if (isRight && measurement.revision() <= revision) {
-      count += walked.live();
-      goOn(walked.end());
-      return walked.seen();
+      count += scanned.live();
+      goOn(scanned.end());
+      return scanned.seen();
     }
-    return walked.seen() + walk(walked.end());
+    return scanned.seen() + scan(scanned.end());
   }
 
-  private int walk(Bytes end) {
-    Walked walked = walk(KeyRange.of(rest.start(), end), revision, Integer.MAX_VALUE);
-    count += walked.live();
-    goOn(walked.end());
-    return walked.seen();
+  private int scan(Bytes end) {
+    Scanned scanned = scan(KeyRange.of(rest.start(), end), revision, Integer.MAX_VALUE);
+    count += scanned.live();
+    goOn(scanned.end());
+    return scanned.seen();
   }
 
-  private Walked walk(KeyRange range, long asOf, int maxLive) {
+  private Scanned scan(KeyRange range, long asOf, int maxLive) {
     int live = 0;
     int seen = 0;
-    try (KeyWalk walk = versions.walk(range, asOf, false)) {
-      while (walk.next()) {
+    try (KeyWalk scan = versions.walk(range, asOf, false)) {
+      while (scan.next()) {
         seen++;
-        live += walk.isLive() ? 1 : 0;
+        live += scan.isLive() ? 1 : 0;
         if (live >= maxLive || seen >= MAX_STEP) {
-          return new Walked(walk.key().next(), live, seen);
+          return new Scanned(scan.key().next(), live, seen);
         }
       }
     }
-    return new Walked(range.end(), live, seen);
+    return new Scanned(range.end(), live, seen);
   }
 
   private void goOn(Bytes from) {

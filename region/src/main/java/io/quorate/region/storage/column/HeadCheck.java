@@ -39,7 +39,7 @@ public final class HeadCheck {
             .setFillCache(false)
             .setIterateUpperBound(upper);
         RocksIterator heads = database.db().newIterator(database.family(slice.family()), options);
-        KeyWalk keys = new RocksWalk(
+        KeyWalk keys = new VersionScan(
             VersionCursor.pinned(database, range, snapshot),
             VersionSource.NEWEST,
             /* values= */ true)) {

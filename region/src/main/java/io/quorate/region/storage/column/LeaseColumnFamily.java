@@ -361,7 +361,7 @@ public final class LeaseColumnFamily {
    * Deletes the end records that the GC safe point has passed, since they need not refuse
    * registrations any more. Called on the region's apply thread.
    */
-  public static void sweep(
+  public static void deleteEnded(
       StoreDatabase database, WriteBatch batch, RegionId region, long gcSafePoint)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {

@@ -87,13 +87,14 @@ public final class NewestReader {
   }
 
   private Version search(Bytes key) {
-    return RocksWalk.first(VersionCursor.of(database, KeyRange.single(key)), VersionSource.NEWEST);
+    return VersionScan.first(
+        VersionCursor.of(database, KeyRange.single(key)), VersionSource.NEWEST);
   }
 
   /** Iterates over a range, see {@link VersionSource#walk}. */
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+  public KeyWalk scan(KeyRange range, long revision, boolean values) {
     return database.hasVersionsInPlace() && indexed.getAsBoolean()
-        ? new HeadWalk(database, range, revision, values)
-        : new RocksWalk(VersionCursor.of(database, range), revision, values);
+        ? new HeadScan(database, range, revision, values)
+        : new VersionScan(VersionCursor.of(database, range), revision, values);
   }
 }

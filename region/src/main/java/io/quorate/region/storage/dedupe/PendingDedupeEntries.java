@@ -117,7 +117,7 @@ public final class PendingDedupeEntries implements DedupeView {
    *
    * @param locks the locks before the command
    */
-  public void noteCommit(LockChange change, LockView locks) {
+  public void recordCommit(LockChange change, LockView locks) {
     if (!(change instanceof LockChange.Decision decision)) {
       return;
     }

@@ -112,7 +112,7 @@ class LeaseExpiryTrackerProperties {
         if (lease == null) {
           throw new AssertionError("a lease that is gone has a note: " + id);
         }
-        LeaseExpiryTracker led = tracker;
+        LeaseExpiryTracker current = tracker;
         long grant = lease.grantRevision();
         pending.add(new Proposal(
             id,
@@ -122,7 +122,7 @@ class LeaseExpiryTrackerProperties {
               // A keep-alive ends a hold, even if its client never receives a response.
               atMost(id, grant, now + lease.ttl() * SECOND);
             },
-            (done, refused) -> led.noteTakenBack(id, grant, done)));
+            (done, refused) -> current.noteTakenBack(id, grant, done)));
       } else if (renewal == LeaseExpiryTracker.Renewal.GONE) {
         assertThat(lease).as("lease %s at %s", id, now).isNull();
       }
@@ -137,7 +137,7 @@ class LeaseExpiryTrackerProperties {
       if (renewal == LeaseExpiryTracker.Renewal.GONE) {
         assertThat(lease).as("lease %s at %s", id, now).isNull();
       } else if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        LeaseExpiryTracker led = tracker;
+        LeaseExpiryTracker current = tracker;
         long grant = lease.grantRevision();
         long until = sent + seconds * SECOND;
         pending.add(new Proposal(
@@ -149,12 +149,12 @@ class LeaseExpiryTrackerProperties {
             },
             (done, refused) -> {
               if (done) {
-                if (led.held(id, grant, seconds, now)) {
+                if (current.held(id, grant, seconds, now)) {
                   countedOn.put(id, until);
                   endsBy.put(id, now + seconds * SECOND);
                 }
               } else {
-                led.noteEnded(id, grant, !refused);
+                current.noteEnded(id, grant, !refused);
               }
             }));
       }
@@ -181,8 +181,8 @@ class LeaseExpiryTrackerProperties {
     }
 
     LeaseExpiryTracker.Step step(int allowed) {
-      LeaseExpiryTracker led = tracker;
-      LeaseExpiryTracker.Step step = led.step(now, allowed);
+      LeaseExpiryTracker current = tracker;
+      LeaseExpiryTracker.Step step = current.step(now, allowed);
       for (LeaseRecord lease : step.expired()) {
         long id = lease.id();
         assertThat(now).as("NeverEarly: lease %s", id).isGreaterThanOrEqualTo(countedOn.get(id));
@@ -198,7 +198,7 @@ class LeaseExpiryTrackerProperties {
             },
             (done, refused) -> {
               if (!done) {
-                led.notEnded(id, grant, now);
+                current.notEnded(id, grant, now);
               }
             }));
       }
@@ -208,7 +208,7 @@ class LeaseExpiryTrackerProperties {
             checkpoint.grantRevision(),
             () -> record(checkpoint.id(), checkpoint.grantRevision(), checkpoint.remaining()),
             (done, refused) ->
-                led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), !refused)));
+                current.noteEnded(checkpoint.id(), checkpoint.grantRevision(), !refused)));
       }
       return step;
     }

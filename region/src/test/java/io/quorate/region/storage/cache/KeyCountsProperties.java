@@ -38,7 +38,7 @@ final class KeyCountsProperties {
     /** In the order of their writes. */
     final List<Mutation> stored = new ArrayList<>();
 
-    final Map<KeyCounts.Measurement, Integer> walks = new HashMap<>();
+    final Map<KeyCounts.Measurement, Integer> scans = new HashMap<>();
     List<Mutation> unnoted = List.of();
     long revision = 1;
     long recorded = 1;
@@ -110,21 +110,21 @@ final class KeyCountsProperties {
     }
 
     void measure() {
-      for (Map.Entry<KeyCounts.Measurement, Integer> walk : walks.entrySet()) {
-        if (walk.getValue() < 0) {
-          walk.setValue(stored.size());
+      for (Map.Entry<KeyCounts.Measurement, Integer> scan : scans.entrySet()) {
+        if (scan.getValue() < 0) {
+          scan.setValue(stored.size());
           return;
         }
         if (random.nextInt(2) == 0) {
-          walks.remove(walk.getKey());
-          end(walk.getKey(), walk.getValue());
+          scans.remove(scan.getKey());
+          end(scan.getKey(), scan.getValue());
           return;
         }
       }
       KeyRange range = KeyRange.of(key(random.nextInt(KEYS)), Bytes.EMPTY);
-      if (walks.size() < 3
+      if (scans.size() < 3
           && counts.first(range, recorded) instanceof KeyCounts.Measurement measurement) {
-        walks.put(measurement, -1);
+        scans.put(measurement, -1);
       }
     }
 
@@ -178,7 +178,7 @@ final class KeyCountsProperties {
   }
 
   @Seeds(300)
-  void aKnownNumberIsWhatAWalkCounts(long seed) {
+  void aKnownNumberIsWhatAScanCounts(long seed) {
     World world = new World(seed);
     for (int i = 0; i < 400; i++) {
       switch (world.random.nextInt(5)) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures a range by a scan of its versions without their values. Stateless. Blocks on disk I/O.
  */
-final class SizeWalk {
+final class SizeScan {
 
-  private SizeWalk() {}
+  private SizeScan() {}
 
   /**
    * Scans the range.

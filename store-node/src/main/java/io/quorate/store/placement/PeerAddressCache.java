@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Addresses and incarnations of the other stores, as last received from PD. Owner:
  * {@code StoreNode}. Thread-safe.
  */
-public final class AddressBook implements PeerAddresses {
+public final class PeerAddressCache implements PeerAddresses {
   private final Map<Long, String> peerAddresses = new ConcurrentHashMap<>();
   private final Map<Long, String> clientAddresses = new ConcurrentHashMap<>();
   private final Map<Long, Long> incarnations = new ConcurrentHashMap<>();

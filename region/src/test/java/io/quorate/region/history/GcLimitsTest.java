@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** The conditions under which files are compacted. */
-class CleaningLimitsTest {
+class GcLimitsTest {
   private final CleaningLimits limits = CleaningLimits.defaults();
 
   @Test

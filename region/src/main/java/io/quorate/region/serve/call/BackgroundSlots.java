@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * Runs a region's background work within the store's {@link BackgroundBudget}. Runs on the region's
  * mailbox.
  */
-public final class BackgroundTurns {
+public final class BackgroundSlots {
   /** Expiry that is later than this no longer yields, since it must keep up with the writes. */
   public static final long MAX_YIELD_MILLIS = 5_000;
 
@@ -16,7 +16,7 @@ public final class BackgroundTurns {
   private final BackgroundBudget budget;
   private final Alarm alarm;
 
-  public BackgroundTurns(RegionContext context, BackgroundBudget budget, Alarm alarm) {
+  public BackgroundSlots(RegionContext context, BackgroundBudget budget, Alarm alarm) {
     this.context = context;
     this.budget = budget;
     this.alarm = alarm;

@@ -18,7 +18,7 @@ import org.rocksdb.ReadOptions;
  * and for heads above the revision. Shows the state at its creation. Not thread-safe. Must be
  * closed.
  */
-final class HeadWalk implements KeyWalk {
+final class HeadScan implements KeyWalk {
   private final RangeIterators iterators;
   private final RecordIterator heads;
   private final long revision;
@@ -28,7 +28,7 @@ final class HeadWalk implements KeyWalk {
   /** Null if the current version is the record at the iterator of {@code data}. */
   private @Nullable Head head;
 
-  HeadWalk(StoreDatabase database, KeyRange range, long revision, boolean values) {
+  HeadScan(StoreDatabase database, KeyRange range, long revision, boolean values) {
     this.iterators = new RangeIterators(database, range, new ReadOptions(), /* withHeads= */ true);
     this.heads = Objects.requireNonNull(iterators.heads());
     this.revision = revision;

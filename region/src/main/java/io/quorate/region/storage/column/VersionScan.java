@@ -8,14 +8,14 @@ import io.quorate.region.mvcc.VersionKey;
 /**
  * Iterates over the keys of a range by passing all their versions. Not thread-safe. Must be closed.
  */
-public final class RocksWalk implements KeyWalk {
+public final class VersionScan implements KeyWalk {
   private final VersionCursor versions;
   private final long revision;
   private final boolean values;
   private boolean started;
 
   /** @param versions a new cursor; closed with the walk */
-  public RocksWalk(VersionCursor versions, long revision, boolean values) {
+  public VersionScan(VersionCursor versions, long revision, boolean values) {
     this.versions = versions;
     this.revision = revision;
     this.values = values;
@@ -26,8 +26,8 @@ public final class RocksWalk implements KeyWalk {
    * cursor.
    */
   public static Version first(VersionCursor versions, long revision) {
-    try (KeyWalk walk = new RocksWalk(versions, revision, /* values= */ true)) {
-      return walk.next() ? walk.version() : Version.NONE;
+    try (KeyWalk scan = new VersionScan(versions, revision, /* values= */ true)) {
+      return scan.next() ? scan.version() : Version.NONE;
     }
   }
 

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /**
  * Options for the initial regions of a new cluster. Later starts ignore them. Filled in by picocli.
  */
-public final class ShapeOptions {
+public final class InitialRegionOptions {
   @Option(
       names = "--split-keys",
       split = ",",
@@ -39,7 +39,7 @@ public final class ShapeOptions {
           "Number of replicas of each region. Fewer if there are fewer stores. Default: ${DEFAULT-VALUE}.")
   private int replicas;
 
-  public ClusterShape shape() {
-    return new ClusterShape(splitKeys, splitEven, keyPrefix, replicas);
+  public InitialRegions initialRegions() {
+    return new InitialRegions(splitKeys, splitEven, keyPrefix, replicas);
   }
 }

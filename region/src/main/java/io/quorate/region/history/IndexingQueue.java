@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * Indexes the newest versions of a store's replicas, one replica after the other. Not thread-safe.
  * Blocks on disk I/O.
  */
-final class IndexingTurns {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexingTurns.class);
+final class IndexingQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(IndexingQueue.class);
 
   /** Number of keys in one step. Apply of the region waits while their heads are written. */
   private static final int STEP_KEYS = 512;
@@ -33,17 +33,17 @@ final class IndexingTurns {
    */
   private static final long REWRITE_BYTES = 16 << 20;
 
-  private record Turn(RegionId region, HeadIndexer indexer) {}
+  private record Indexing(RegionId region, HeadIndexer indexer) {}
 
-  /** Replicas with corrupt versions. They must not keep the others from their turn. */
+  /** Replicas with corrupt versions. They must not delay the others. */
   private final Set<RegionId> corrupt = new HashSet<>();
 
-  private Optional<Turn> turn = Optional.empty();
+  private Optional<Indexing> inProgress = Optional.empty();
 
   private final Consumer<RegionId> rewrite;
 
   /** @param rewrite requests a compaction of a replica's files */
-  IndexingTurns(Consumer<RegionId> rewrite) {
+  IndexingQueue(Consumer<RegionId> rewrite) {
     this.rewrite = rewrite;
   }
 
@@ -55,14 +55,14 @@ final class IndexingTurns {
     corrupt.removeIf(
         id -> regions.stream().noneMatch(region -> region.descriptor().id().equals(id)));
     for (int step = 0; step < STEPS_PER_TICK; step++) {
-      Optional<Turn> current = turn.or(() -> next(regions));
+      Optional<Indexing> current = inProgress.or(() -> next(regions));
       if (current.isEmpty()) {
         return false;
       }
       // An indexer whose step throws is not used again.
-      turn = Optional.empty();
+      inProgress = Optional.empty();
       if (continues(current.get())) {
-        turn = current;
+        inProgress = current;
       } else if (current.get().indexer().movedBytes() >= REWRITE_BYTES) {
         rewrite.accept(current.get().region());
       }
@@ -70,18 +70,18 @@ final class IndexingTurns {
     return true;
   }
 
-  private Optional<Turn> next(Collection<? extends GcReplica> regions) {
+  private Optional<Indexing> next(Collection<? extends GcReplica> regions) {
     return regions.stream()
         .filter(region -> !corrupt.contains(region.descriptor().id()))
         .flatMap(region ->
             region
                 .indexHeads()
-                .map(indexer -> new Turn(region.descriptor().id(), indexer))
+                .map(indexer -> new Indexing(region.descriptor().id(), indexer))
                 .stream())
         .findFirst();
   }
 
-  private boolean continues(Turn current) {
+  private boolean continues(Indexing current) {
     try {
       return !current.indexer().step(STEP_KEYS);
     } catch (CorruptDataException e) {

@@ -8,11 +8,11 @@ import io.quorate.api.Internal;
  * @hidden
  */
 @Internal
-public final class DeletionRoom {
+public final class DeletionQuota {
   /** More than the deletion of a whole region takes. */
   public static final long AMPLE = 2L << 30;
 
-  private DeletionRoom() {}
+  private DeletionQuota() {}
 
   /**
    * Returns the room of a store, at most {@link #AMPLE}. Half of the reserve is kept for the log,

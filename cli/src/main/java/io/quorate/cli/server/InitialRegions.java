@@ -15,8 +15,9 @@ import java.util.Properties;
  * @param keyPrefix prefix of YCSB's keys
  * @param replicas number of replicas per region
  */
-public record ClusterShape(List<String> splitKeys, int splitEven, String keyPrefix, int replicas) {
-  public ClusterShape {
+public record InitialRegions(
+    List<String> splitKeys, int splitEven, String keyPrefix, int replicas) {
+  public InitialRegions {
     splitKeys = List.copyOf(splitKeys);
     if (!splitKeys.isEmpty() && splitEven > 0) {
       throw new IllegalArgumentException("--split-keys and --split-even cannot be used together");
@@ -29,8 +30,8 @@ public record ClusterShape(List<String> splitKeys, int splitEven, String keyPref
     }
   }
 
-  public static ClusterShape oneRegion() {
-    return new ClusterShape(List.of(), 0, "user", 3);
+  public static InitialRegions oneRegion() {
+    return new InitialRegions(List.of(), 0, "user", 3);
   }
 
   /** Returns the split keys in order. */
@@ -63,9 +64,9 @@ public record ClusterShape(List<String> splitKeys, int splitEven, String keyPref
     return escaped.toString();
   }
 
-  public static ClusterShape decode(Properties fields) {
+  public static InitialRegions decode(Properties fields) {
     String keys = fields.getProperty("split-keys", "");
-    return new ClusterShape(
+    return new InitialRegions(
         keys.isEmpty() ? List.of() : Arrays.asList(keys.split(",", -1)),
         Integer.parseInt(fields.getProperty("split-even", "0")),
         fields.getProperty("key-prefix", "user"),
