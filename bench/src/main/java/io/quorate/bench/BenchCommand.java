@@ -21,6 +21,7 @@ import io.quorate.bench.watch.ExpiryCommand;
 import io.quorate.bench.watch.FanOutCommand;
 import io.quorate.bench.watch.LeaseLoadCommand;
 import io.quorate.bench.watch.OverwriteCommand;
+import io.quorate.bench.ycsb.ChartCommand;
 import io.quorate.bench.ycsb.YcsbCommand;
 import io.quorate.cli.local.RehearsalCommand;
 import picocli.CommandLine.Command;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     subcommands = {
       YcsbCommand.class,
+      ChartCommand.class,
       LoadCommand.class,
       ControlPlaneCommand.class,
       DuetCommand.class,

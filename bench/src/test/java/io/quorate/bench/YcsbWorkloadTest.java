@@ -10,9 +10,9 @@ class YcsbWorkloadTest {
   @Test
   void everyWorkloadNamesAllProportions() {
     for (YcsbWorkload workload : YcsbWorkload.values()) {
-      double sum = workload.properties().entrySet().stream()
-          .filter(entry -> entry.getKey().toString().endsWith("proportion"))
-          .mapToDouble(entry -> Double.parseDouble(entry.getValue().toString()))
+      double sum = workload.settings().entrySet().stream()
+          .filter(entry -> entry.getKey().endsWith("proportion"))
+          .mapToDouble(entry -> Double.parseDouble(entry.getValue()))
           .sum();
       assertThat(sum).as(workload.name()).isEqualTo(1.0);
     }

@@ -6,8 +6,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.quorate.bench.setup.UnaryCall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,26 +45,8 @@ final class Endpoints implements AutoCloseable {
 
   /** Sends a request. The future completes on the connection's event loop. */
   <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-    CompletableFuture<A> result = new CompletableFuture<>();
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    ClientCalls.asyncUnaryCall(
-        channel(nextIndex.getAndIncrement()).newCall(method, options),
-        request,
-        new StreamObserver<>() {
-          @Override
-          public void onNext(A response) {
-            result.complete(response);
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            result.completeExceptionally(failure);
-          }
-
-          @Override
-          public void onCompleted() {}
-        });
-    return result;
+    return UnaryCall.send(channel(nextIndex.getAndIncrement()).newCall(method, options), request);
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class KeyRequests {
   public CompletableFuture<?> get(SplittableRandom random) {
     int number = draw.applyAsInt(random);
     return store.get(data.key(number)).thenAccept(found -> {
-      if (found == null || (found instanceof byte[] value && !data.isValueOf(number, value))) {
+      if (found == null || !(store instanceof AsyncStore.Sdk || data.isValueOf(number, found))) {
         misses.incrementAndGet();
         throw new IllegalStateException(
             "key " + number + " is missing or has another value: run --op load first");

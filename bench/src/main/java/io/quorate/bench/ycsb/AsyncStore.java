@@ -1,27 +1,49 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.client.Compare;
+import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.net.URLClassLoader;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The system under an asynchronous load. Thread-safe, never blocks. */
 public interface AsyncStore extends AutoCloseable {
   CompletableFuture<?> put(byte[] key, byte[] value);
 
   /** Completes with null if the key does not exist. */
-  CompletableFuture<?> get(byte[] key);
+  CompletableFuture<byte @Nullable []> get(byte[] key);
 
   CompletableFuture<?> scan(byte[] from, int limit);
+
+  /** Completes with the values of the first keys before {@code end}. */
+  CompletableFuture<List<byte[]>> range(byte[] from, byte[] end, int limit);
+
+  /**
+   * Reads a key, and puts its changed value unless another write came between.
+   *
+   * @param change receives null if the key does not exist
+   * @return whether the value was put
+   */
+  CompletableFuture<Boolean> tryModify(byte[] key, Function<byte @Nullable [], byte[]> change);
+
+  /** Completes with whether the key existed. */
+  CompletableFuture<Boolean> delete(byte[] key);
 
   /** Puts a key. Completes when a watch of all keys returns the event. */
   default CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
@@ -37,8 +59,7 @@ public interface AsyncStore extends AutoCloseable {
    * Quorate, so it has its own class loader until the process ends.
    */
   static AsyncStore of(YcsbBinding binding) throws IOException, ReflectiveOperationException {
-    ClassLoader loader =
-        new URLClassLoader(binding.classPathUrls(), ClassLoader.getPlatformClassLoader());
+    ClassLoader loader = binding.newLoader();
     Thread.currentThread().setContextClassLoader(loader);
     Class<?> type = loader.loadClass(binding.type());
     Method connect;
@@ -58,8 +79,15 @@ public interface AsyncStore extends AutoCloseable {
     return (AsyncStore) Proxy.newProxyInstance(
         AsyncStore.class.getClassLoader(),
         new Class<?>[] {AsyncStore.class},
-        (proxy, method, arguments) ->
-            methods.getOrDefault(method.getName(), method).invoke(client, arguments));
+        (proxy, method, arguments) -> {
+          // The client may look for services on any thread that calls it.
+          Thread.currentThread().setContextClassLoader(loader);
+          try {
+            return methods.getOrDefault(method.getName(), method).invoke(client, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+          }
+        });
   }
 
   /** Quorate, through the Java SDK. */
@@ -70,8 +98,42 @@ public interface AsyncStore extends AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<?> get(byte[] key) {
-      return client.get(Bytes.wrap(key)).thenApply(found -> found.orElse(null));
+    public CompletableFuture<byte @Nullable []> get(byte[] key) {
+      return client.get(Bytes.wrap(key)).thenApply(Sdk::value);
+    }
+
+    private static byte @Nullable [] value(Optional<KeyValue> found) {
+      return found.map(kv -> kv.value().unsafeArray()).orElse(null);
+    }
+
+    @Override
+    public CompletableFuture<List<byte[]>> range(byte[] from, byte[] end, int limit) {
+      return client
+          .range(
+              KeyRange.of(Bytes.wrap(from), Bytes.wrap(end)),
+              RangeOptions.DEFAULT.withLimit(limit).withoutCount())
+          .thenApply(
+              found -> found.kvs().stream().map(kv -> kv.value().unsafeArray()).toList());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> tryModify(
+        byte[] key, Function<byte @Nullable [], byte[]> change) {
+      Bytes name = Bytes.wrap(key);
+      return client
+          .get(name)
+          .thenCompose(found -> client
+              .txn()
+              .when(Compare.modRevision(
+                  name, Compare.Relation.EQUAL, found.map(KeyValue::modRevision).orElse(0L)))
+              .then(TxnOp.put(name, Bytes.wrap(change.apply(value(found)))))
+              .commit())
+          .thenApply(TxnResult::succeeded);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> delete(byte[] key) {
+      return client.delete(Bytes.wrap(key)).thenApply(done -> done.deleted() > 0);
     }
 
     @Override

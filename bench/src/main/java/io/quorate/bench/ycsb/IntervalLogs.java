@@ -5,38 +5,24 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Properties;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 
-/**
- * The files in which YCSB's client logs a histogram for each kind of operation and each second. Not
- * thread-safe.
- */
+/** The files in which YCSB's client logs a histogram for each kind of operation and each second. */
 final class IntervalLogs {
   private static final String SUFFIX = ".hdr";
 
   private final Path directory;
-  private long startMillis = System.currentTimeMillis();
 
   IntervalLogs(Path directory) {
     this.directory = directory;
   }
 
-  /** Returns the binding with the properties that switch the logs on. */
-  YcsbBinding enabledIn(YcsbBinding binding) {
-    Map<String, String> properties = new HashMap<>(binding.properties());
-    properties.put("hdrhistogram.fileoutput", "true");
-    properties.put("hdrhistogram.output.path", directory + File.separator);
-    return new YcsbBinding(binding.type(), binding.classPath(), binding.options(), properties);
-  }
-
-  /** Receives the lines of the client's standard error, one of which marks the start of the run. */
-  void onProgress(String line) {
-    if (line.startsWith("Starting test")) {
-      startMillis = System.currentTimeMillis();
-    }
+  /** Adds the properties that switch the logs on. */
+  void enableIn(Properties properties) {
+    properties.setProperty("hdrhistogram.fileoutput", "true");
+    properties.setProperty("hdrhistogram.output.path", directory + File.separator);
   }
 
   /** Reads the logs after the client has ended. */
@@ -51,13 +37,13 @@ final class IntervalLogs {
     }
   }
 
-  private void add(String kind, Path file, Timeline timeline) throws IOException {
+  private static void add(String kind, Path file, Timeline timeline) throws IOException {
     try (HistogramLogReader log = new HistogramLogReader(file.toFile())) {
       while (log.nextIntervalHistogram() instanceof Histogram micros) {
         timeline.add(
             kind,
-            (micros.getStartTimeStamp() - startMillis) / 1e3,
-            (micros.getEndTimeStamp() - startMillis) / 1e3,
+            timeline.secondOf(micros.getStartTimeStamp()),
+            timeline.secondOf(micros.getEndTimeStamp()),
             micros);
       }
     }

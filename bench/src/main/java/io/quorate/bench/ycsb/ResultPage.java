@@ -1,21 +1,36 @@
 package io.quorate.bench.ycsb;
 
-import com.google.errorprone.annotations.FormatMethod;
+import static io.quorate.bench.ycsb.Chart.escape;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.bench.ycsb.Chart.Line;
+import io.quorate.bench.ycsb.Chart.Mark;
 import io.quorate.bench.ycsb.Timeline.Point;
-import java.text.NumberFormat;
+import io.quorate.bench.ycsb.Timeline.Sample;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
+import java.util.stream.Collectors;
 
-/** Draws the result of a run as one HTML page that needs no other file. Pure. */
+/**
+ * Draws runs as one HTML page that needs no other file. The page contains their data, so that pages
+ * can be combined later. Used once.
+ */
 final class ResultPage {
-  private static final int WIDTH = 800;
-  private static final int HEIGHT = 160;
-  private static final int GRID_LINES = 5;
   private static final List<String> COLORS =
-      List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00");
+      List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#7f3c8d", "#777");
+  private static final List<String> DASHES = List.of("none", "7 5", "1 4", "7 4 1 4");
+  private static final String DATA = "<script type=\"application/json\" id=\"runs\">";
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
   private static final String HEAD = """
       <!doctype html>
       <html lang="en">
@@ -23,111 +38,174 @@ final class ResultPage {
       <meta name="viewport" content="width=device-width">
       <style>
       body { color: #222; font: 15px system-ui, sans-serif; max-width: 900px; margin: 2em auto; padding: 0 1em }
-      h1 { font-size: 22px } h2 { font-size: 16px; margin-bottom: 0 } pre { overflow-x: auto }
+      h1 { font-size: 22px } h2 { font-size: 16px; margin-bottom: 4px } pre { overflow-x: auto }
+      span { display: inline-block; font-size: 13px; margin-right: 1em }
+      th, td { padding: 1px 2em 1px 0; text-align: left } .differs { font-weight: bold }
       text { fill: #555; font-size: 12px } line { stroke: #ddd } rect { fill: #f2f2f2 }
       path { fill: none; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
+      .mark { stroke-width: 1; stroke-dasharray: 3 }
       </style>
       """;
 
   private final StringBuilder page = new StringBuilder(HEAD);
-  private final Map<String, List<Point>> lines;
-  private final long warmupSeconds;
+  private final List<RunResult> runs;
+  private final List<String> kinds;
 
-  private ResultPage(Timeline timeline) {
-    this.lines = timeline.points();
-    this.warmupSeconds = timeline.warmupSeconds();
+  private ResultPage(List<RunResult> runs) {
+    this.runs = runs;
+    this.kinds = runs.stream()
+        .flatMap(run -> run.kinds().keySet().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
-  static String of(String title, String table, Timeline timeline) {
-    ResultPage result = new ResultPage(timeline);
-    result.append(
-        "<title>%1$s</title>\n<h1>%1$s</h1>\n<pre>%2$s</pre>", escape(title), escape(table));
-    result.legend();
-    result.chart("Operations per second", Point::rate);
-    result.chart("Median latency in ms", Point::medianMillis);
-    result.chart("99th percentile of latency in ms", Point::p99Millis);
-    return result.page.toString();
-  }
-
-  private void legend() {
-    for (String kind : lines.keySet()) {
-      append("<b style=\"color: %s\">━ %s</b>", color(kind), escape(kind.toLowerCase(Locale.ROOT)));
-    }
-    if (warmupSeconds > 0) {
-      append("<p>The table omits the shaded warm-up of %d s.</p>", warmupSeconds);
+  /** Refuses a page that could not be written, before a run has taken its time. */
+  static void requireWritable(Path file) {
+    if (Files.isDirectory(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
+      throw new IllegalArgumentException("not a file in a writable directory: " + file);
     }
   }
 
-  private void chart(String title, ToDoubleFunction<Point> value) {
-    double right = greatest(Point::second);
-    double step = step(greatest(value));
-    double top = step * Math.ceil(greatest(value) / step);
-    append(
-        "<h2>%1$s</h2>\n<svg role=\"img\" aria-label=\"%1$s\" viewBox=\"-60 -15 %2$d %3$d\">",
-        title, WIDTH + 85, HEIGHT + 40);
-    append(
-        "<rect width=\"%.1f\" height=\"%d\"/>", WIDTH * Math.min(1, warmupSeconds / right), HEIGHT);
-    for (int i = 0; i * step <= top; i++) {
-      append(
-          "<line x2=\"%1$d\" y1=\"%2$.1f\" y2=\"%2$.1f\"/><text x=\"-8\" y=\"%2$.1f\" dy=\"4\" text-anchor=\"end\">%3$s</text>",
-          WIDTH, HEIGHT * (1 - i * step / top), label(i * step));
-    }
-    for (int i = 0; i * step(right) <= right; i++) {
-      append(
-          "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s s</text>",
-          WIDTH * i * step(right) / right, HEIGHT + 18, label(i * step(right)));
-    }
-    lines.forEach((kind, points) -> {
-      append("<path stroke=\"%s\" d=\"", color(kind));
-      boolean connected = false;
-      for (Point point : points) {
-        double y = value.applyAsDouble(point);
-        if (!Double.isNaN(y)) {
-          append(
-              "%s%.1f %.1fh0",
-              connected ? "L" : "M", WIDTH * point.second() / right, HEIGHT * (1 - y / top));
-        }
-        connected = !Double.isNaN(y);
+  static String of(List<RunResult> runs) throws JsonProcessingException {
+    return new ResultPage(runs).write();
+  }
+
+  /**
+   * Returns the runs of a page.
+   *
+   * @throws IllegalArgumentException if the file is not such a page
+   */
+  static List<RunResult> read(Path file) {
+    try {
+      String text = Files.readString(file);
+      int start = text.indexOf(DATA);
+      if (start < 0) {
+        throw new IOException("it contains no run");
       }
-      append("\"/>");
-    });
-    append("</svg>");
+      return List.of(JSON.readValue(text.substring(start + DATA.length()), RunResult[].class));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          file + " is not a page of 'quorate bench ycsb --html' of 0.6 or later: " + e, e);
+    }
   }
 
-  private double greatest(ToDoubleFunction<Point> value) {
-    return lines.values().stream()
-        .flatMap(List::stream)
-        .mapToDouble(value)
-        .filter(each -> each > 0)
-        .max()
-        .orElse(1);
+  private String write() throws JsonProcessingException {
+    String title = escape("YCSB: " + (runs.size() == 1 ? name(0) : runs.size() + " runs"));
+    page.append("<title>" + title + "</title>\n<h1>" + title + "</h1>\n");
+    List<Line> rates = new ArrayList<>();
+    List<Line> stores = new ArrayList<>();
+    List<Mark> marks = new ArrayList<>();
+    for (int i = 0; i < runs.size(); i++) {
+      RunResult run = runs.get(i);
+      rates.add(new Line(runs.size() == 1 ? "total" : name(i), color(i), "none", run.rate()));
+      List<Sample> changes = run.stores().stream()
+          .filter(change -> change.second() <= run.seconds())
+          .toList();
+      if (changes.stream().anyMatch(change -> !Double.isNaN(change.value()))) {
+        stores.add(new Line(name(i), color(i), "none", Chart.steps(changes, run.seconds())));
+        marks.addAll(marks(changes, color(i)));
+      }
+    }
+    if (runs.size() == 1 && kinds.size() > 1) {
+      rates.addAll(byKind(Point::rate));
+    }
+    chart("Operations per second", rates, marks, 0);
+    if (!stores.isEmpty()) {
+      chart("Stores", stores, List.of(), 1);
+    }
+    chart("Median latency in ms", byKind(Point::medianMillis), List.of(), 0);
+    chart("99th percentile of latency in ms", byKind(Point::p99Millis), List.of(), 0);
+    tables();
+    settings();
+    return page.append(DATA)
+        .append(JSON.writeValueAsString(runs).replace("<", "\\u003c"))
+        .append("</script>\n")
+        .toString();
   }
 
-  /** Returns the distance of grid lines: 1, 2 or 5 times a power of ten. */
-  private static double step(double greatest) {
-    double least = greatest / GRID_LINES;
-    double power = Math.pow(10, Math.floor(Math.log10(least)));
-    return power
-        * DoubleStream.of(1, 2, 5)
-            .filter(factor -> factor * power >= least)
-            .findFirst()
-            .orElse(10);
+  /** Marks each change of the number of stores. */
+  private static List<Mark> marks(List<Sample> changes, String color) {
+    List<Sample> known =
+        changes.stream().filter(change -> !Double.isNaN(change.value())).toList();
+    List<Mark> marks = new ArrayList<>();
+    for (int i = 1; i < known.size(); i++) {
+      long before = Math.round(known.get(i - 1).value());
+      long after = Math.round(known.get(i).value());
+      if (before != after) {
+        double second = known.get(i).second();
+        marks.add(new Mark(
+            second, before + " → " + after + " stores at " + Math.round(second) + " s", color));
+      }
+    }
+    return marks;
   }
 
-  private static String label(double number) {
-    return NumberFormat.getInstance(Locale.ROOT).format(number);
+  /** In one run, the kinds differ by color. In several, the runs do, and the kinds by dashes. */
+  private List<Line> byKind(ToDoubleFunction<Point> value) {
+    List<Line> lines = new ArrayList<>();
+    for (int i = 0; i < runs.size(); i++) {
+      for (Map.Entry<String, List<Point>> kind : runs.get(i).kinds().entrySet()) {
+        int index = kinds.indexOf(kind.getKey());
+        String name = kind.getKey().toLowerCase(Locale.ROOT);
+        List<Sample> samples = kind.getValue().stream()
+            .map(point -> new Sample(point.second(), value.applyAsDouble(point)))
+            .toList();
+        lines.add(
+            runs.size() == 1
+                ? new Line(name, color(1 + index), "none", samples)
+                : new Line(
+                    name(i) + ": " + name, color(i), DASHES.get(index % DASHES.size()), samples));
+      }
+    }
+    return lines;
   }
 
-  private String color(String kind) {
-    return COLORS.get(List.copyOf(lines.keySet()).indexOf(kind) % COLORS.size());
+  private void chart(String title, List<Line> lines, List<Mark> marks, double leastStep) {
+    Chart chart = new Chart(
+        runs.stream().mapToDouble(RunResult::seconds).max().orElse(0),
+        runs.stream().mapToLong(RunResult::warmupSeconds).min().orElse(0));
+    page.append(chart.draw(title, lines, marks, leastStep));
   }
 
-  private static String escape(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;");
+  private void tables() {
+    for (int i = 0; i < runs.size(); i++) {
+      RunResult run = runs.get(i);
+      page.append("<h2>" + escape(name(i)) + "</h2>\n<pre>" + escape(run.table()) + "</pre>\n");
+      if (run.warmupSeconds() > 0) {
+        page.append("<p>The table omits the warm-up of " + run.warmupSeconds() + " s.</p>\n");
+      }
+    }
   }
 
-  @FormatMethod
-  private void append(String format, Object... arguments) {
-    page.append(String.format(Locale.ROOT, format, arguments)).append('\n');
+  /** Writes one column for each run. Settings that differ between the runs are bold. */
+  private void settings() {
+    page.append("<h2>Settings</h2>\n<table>\n<tr><th>property");
+    for (int i = 0; i < runs.size(); i++) {
+      page.append("<th>").append(escape(name(i)));
+    }
+    TreeSet<String> names = runs.stream()
+        .flatMap(run -> run.settings().keySet().stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+    for (String name : names) {
+      List<String> values =
+          runs.stream().map(run -> run.settings().getOrDefault(name, "")).toList();
+      page.append(values.stream().distinct().count() > 1 ? "\n<tr class=\"differs\">" : "\n<tr>");
+      page.append("<td>").append(escape(name));
+      values.forEach(value -> page.append("<td>").append(escape(value)));
+    }
+    page.append("\n</table>\n");
+  }
+
+  /** Returns the name of a run, with its number if another run has the same name. */
+  private String name(int run) {
+    String name = runs.get(run).name();
+    return runs.stream().filter(other -> other.name().equals(name)).count() > 1
+        ? name + " (" + (run + 1) + ")"
+        : name;
+  }
+
+  private static String color(int index) {
+    return COLORS.get(index % COLORS.size());
   }
 }

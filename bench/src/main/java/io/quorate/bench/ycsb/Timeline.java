@@ -1,17 +1,23 @@
 package io.quorate.bench.ycsb;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * The rate and latency of a run over time, and their totals after the warm-up. Times count from its
- * start. Thread-safe.
+ * The rate, the latency and the number of stores over the time of a phase, and the totals after its
+ * warm-up. Times count from its start. Thread-safe.
  */
 final class Timeline {
   static final String READ_MODIFY_WRITE = "READ-MODIFY-WRITE";
+
+  /** YCSB also measures failed operations, checks and its own JVM, under other names. */
+  private static final Set<String> SINGLE_OPERATIONS =
+      Set.of("READ", "UPDATE", "INSERT", "SCAN", "DELETE");
 
   /** The rate in a shorter interval would be mostly chance. */
   private static final double MIN_POINT_SECONDS = 0.5;
@@ -22,14 +28,37 @@ final class Timeline {
    */
   record Point(double second, double rate, double medianMillis, double p99Millis) {}
 
+  /** A value at a time. */
+  record Sample(double second, double value) {}
+
   private final long warmupSeconds;
+  private final boolean withParts;
   private final Map<String, List<Point>> points = new TreeMap<>();
   private final Map<String, Histogram> measured = new TreeMap<>();
+  private final List<Sample> successes = new ArrayList<>();
+
+  /** Changes of the number of stores, by seconds since 1970. */
+  private final List<Sample> stores = new ArrayList<>();
+
+  private long startMillis = System.currentTimeMillis();
+  private long measuredSuccesses;
   private double from = Double.POSITIVE_INFINITY;
   private double to;
 
-  Timeline(long warmupSeconds) {
+  /** @param withParts whether each read-modify-write is also added as a read and as an update */
+  Timeline(long warmupSeconds, boolean withParts) {
     this.warmupSeconds = warmupSeconds;
+    this.withParts = withParts;
+  }
+
+  /** Marks the time of the first operation. */
+  synchronized void start() {
+    startMillis = System.currentTimeMillis();
+  }
+
+  /** Converts a time of the wall clock, which YCSB's process shares with this one. */
+  synchronized double secondOf(long epochMillis) {
+    return (epochMillis - startMillis) / 1e3;
   }
 
   /**
@@ -38,6 +67,8 @@ final class Timeline {
    */
   synchronized void add(String kind, double start, double end, Histogram micros) {
     long count = micros.getTotalCount();
+    long operations = weight(kind) * count;
+    successes.add(new Sample(end, (double) operations));
     if (end - start >= MIN_POINT_SECONDS) {
       points
           .computeIfAbsent(kind, first -> new ArrayList<>())
@@ -47,13 +78,42 @@ final class Timeline {
       from = Math.min(from, start);
       if (count > 0) {
         to = Math.max(to, end);
+        measuredSuccesses += operations;
         measured.computeIfAbsent(kind, first -> new Histogram(3)).add(micros);
       }
     }
   }
 
+  /** Returns what a measurement adds to the number of successful operations. */
+  private int weight(String kind) {
+    if (kind.equals(READ_MODIFY_WRITE)) {
+      return withParts ? -1 : 1;
+    }
+    return SINGLE_OPERATIONS.contains(kind) ? 1 : 0;
+  }
+
   private static double millis(Histogram micros, double percentile) {
     return micros.getTotalCount() == 0 ? Double.NaN : micros.getValueAtPercentile(percentile) / 1e3;
+  }
+
+  /** Records the number of stores at a time of the wall clock. It is NaN if it is unknown. */
+  synchronized void addStores(long epochMillis, double count) {
+    if (stores.isEmpty() || Double.compare(stores.get(stores.size() - 1).value(), count) != 0) {
+      stores.add(new Sample(epochMillis / 1e3, count));
+    }
+  }
+
+  /** Returns the number of stores at the start, and each later change. */
+  synchronized List<Sample> stores() {
+    List<Sample> changes = new ArrayList<>();
+    for (Sample change : stores) {
+      double second = Math.max(0, change.second() - startMillis / 1e3);
+      if (second == 0) {
+        changes.clear();
+      }
+      changes.add(new Sample(second, change.value()));
+    }
+    return changes;
   }
 
   long warmupSeconds() {
@@ -66,33 +126,46 @@ final class Timeline {
     return copy;
   }
 
+  /** Returns the successful operations per second, of all kinds together. */
+  synchronized List<Sample> totalRate() {
+    successes.sort(Comparator.comparingDouble(Sample::second));
+    List<Sample> rates = new ArrayList<>();
+    double start = 0;
+    double count = 0;
+    for (int i = 0; i < successes.size(); i++) {
+      double end = successes.get(i).second();
+      count += successes.get(i).value();
+      // The intervals of the kinds end at nearly the same time.
+      boolean last =
+          i + 1 == successes.size() || successes.get(i + 1).second() - end >= MIN_POINT_SECONDS / 2;
+      if (last && end - start >= MIN_POINT_SECONDS) {
+        rates.add(new Sample(end, Math.max(0, count) / (end - start)));
+        start = end;
+        count = 0;
+      }
+    }
+    return rates;
+  }
+
   /**
    * Returns the totals after the warm-up in YCSB's text format, without the counts of results.
    *
-   * @param withParts whether each read-modify-write was also added as a read and as an update
    * @throws IllegalStateException if nothing was measured
    */
-  synchronized String export(boolean withParts) {
+  synchronized String export(List<Double> percentiles) {
     if (measured.isEmpty()) {
       throw new IllegalStateException("no operation was measured; let the run last longer");
     }
-    long operations =
-        measured.values().stream().mapToLong(Histogram::getTotalCount).sum();
-    Histogram composed = measured.get(READ_MODIFY_WRITE);
-    if (withParts && composed != null) {
-      operations -= 2 * composed.getTotalCount();
-    }
     StringBuilder text = new StringBuilder()
         .append(YcsbText.line("OVERALL", "RunTime(ms)", Math.round((to - from) * 1000)))
-        .append(YcsbText.line("OVERALL", "Throughput(ops/sec)", operations / (to - from)));
-    measured.forEach((kind, micros) -> text.append(
-            YcsbText.line(kind, "Operations", micros.getTotalCount()))
-        .append(YcsbText.line(kind, "AverageLatency(us)", micros.getMean()))
-        .append(YcsbText.line(kind, "MaxLatency(us)", micros.getMaxValue()))
-        .append(YcsbText.line(kind, "50thPercentileLatency(us)", micros.getValueAtPercentile(50)))
-        .append(YcsbText.line(kind, "99thPercentileLatency(us)", micros.getValueAtPercentile(99)))
-        .append(
-            YcsbText.line(kind, "99.9PercentileLatency(us)", micros.getValueAtPercentile(99.9))));
+        .append(YcsbText.line("OVERALL", "Throughput(ops/sec)", measuredSuccesses / (to - from)));
+    measured.forEach((kind, micros) -> {
+      text.append(YcsbText.line(kind, "Operations", micros.getTotalCount()))
+          .append(YcsbText.line(kind, "AverageLatency(us)", micros.getMean()))
+          .append(YcsbText.line(kind, "MaxLatency(us)", micros.getMaxValue()));
+      percentiles.forEach(percentile -> text.append(YcsbText.line(
+          kind, YcsbText.latencyName(percentile), micros.getValueAtPercentile(percentile))));
+    });
     return text.toString();
   }
 }

@@ -3,13 +3,16 @@ package io.quorate.bench.ycsb;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import site.ycsb.DB;
 
 /**
  * A YCSB binding and how it connects.
@@ -21,22 +24,38 @@ import java.util.Map;
  */
 public record YcsbBinding(
     String type, String classPath, List<String> options, Map<String, String> properties) {
-  /** Returns the binding of the Java SDK. */
-  static YcsbBinding quorate(String placement, Map<String, String> security) {
-    Map<String, String> properties = new HashMap<>(security);
-    properties.put(QuorateYcsb.PLACEMENT, placement);
-    return new YcsbBinding(
-        QuorateYcsb.class.getName(),
-        System.getProperty("java.class.path"),
-        List.of("-Dlogback.configurationFile=quorate-quiet-logback.xml"),
-        properties);
+  /** Returns the class path of this process, which has YCSB and Quorate's bindings. */
+  static String ownClassPath() {
+    return System.getProperty("java.class.path");
+  }
+
+  /**
+   * Returns whether YCSB can use the class itself. The clients in bench/peers need
+   * {@link PeerYcsb}.
+   *
+   * @throws IllegalArgumentException if the class path lacks the class
+   */
+  boolean extendsDb() throws IOException {
+    try (URLClassLoader loader = newLoader()) {
+      return Stream.<Class<?>>iterate(
+              loader.loadClass(type), Objects::nonNull, Class::getSuperclass)
+          .anyMatch(each -> each.getName().equals(DB.class.getName()));
+    } catch (ClassNotFoundException | NoClassDefFoundError e) {
+      throw new IllegalArgumentException(
+          "cannot load " + type + ": check --db-path (" + e + ")", e);
+    }
+  }
+
+  /** Returns a class loader that sees only the class path of the binding. */
+  URLClassLoader newLoader() throws IOException {
+    return new URLClassLoader(classPathUrls(), ClassLoader.getPlatformClassLoader());
   }
 
   /**
    * Returns the entries of the class path. An entry that ends with * stands for the jars of its
    * directory.
    */
-  URL[] classPathUrls() throws IOException {
+  private URL[] classPathUrls() throws IOException {
     List<URL> urls = new ArrayList<>();
     for (String entry : classPath.split(File.pathSeparator, -1)) {
       if (!entry.endsWith("*")) {

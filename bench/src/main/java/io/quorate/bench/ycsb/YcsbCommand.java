@@ -1,35 +1,36 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.cli.exit.CommandFailedException;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.ConnectionOptions;
-import io.quorate.client.QuorateClient;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.SplitKeys;
-import io.quorate.file.Directories;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code quorate bench ycsb}: loads YCSB's records and runs one of its workloads with YCSB's own
- * client.
- */
+/** {@code quorate bench ycsb}: loads YCSB's records and runs a workload on them. */
 @Command(
     name = "ycsb",
     description = {
-      "Loads YCSB's records, then runs one of its core workloads with YCSB's client and the Java SDK.",
+      "Loads YCSB's records and runs a workload on them, by the Java SDK or by etcd's API. Takes YCSB's files and options.",
       "Without --pd and without a cluster on the default address, it starts an embedded cluster of three stores."
     },
     mixinStandardHelpOptions = true)
@@ -41,284 +42,313 @@ public final class YcsbCommand implements Callable<Integer> {
   /** Beyond it, operations at a fixed rate start late. That counts as their latency. */
   private static final int MAX_IN_FLIGHT = 4096;
 
-  private static final Pattern FAILED = Pattern.compile("Return=(?!OK)");
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
 
-  /** Exit code: the cluster could not be reached and nothing was written. */
-  private static final int NOT_REACHED = 3;
+  @Parameters(
+      paramLabel = "load|run",
+      arity = "0..1",
+      description = "Only load the records, or only run the workload. Default: both.")
+  private Phase.@Nullable Kind only;
 
-  @Option(
-      names = "--workload",
-      defaultValue = "a",
-      description = "a to f: a, b, c, d, e or f (default ${DEFAULT-VALUE}).")
-  String workload = "";
-
-  @Option(
-      names = "--records",
-      defaultValue = "100000",
-      description = "Number of records to load (default ${DEFAULT-VALUE}).")
-  long records;
+  @Option(names = "-load", description = "The same as 'load'.")
+  private boolean onlyLoad;
 
   @Option(
-      names = "--operations",
-      defaultValue = "100000",
-      description =
-          "Number of operations in the run phase. 0: until --seconds have passed (default ${DEFAULT-VALUE}).")
-  long operations;
+      names = {"-t", "--skip-load"},
+      description = "The same as 'run'.")
+  private boolean onlyRun;
 
-  @Option(
-      names = "--seconds",
-      defaultValue = "0",
-      description = "Maximum duration of the run phase. 0: no limit (default ${DEFAULT-VALUE}).")
-  long seconds;
+  @Mixin
+  private WorkloadOptions workload = new WorkloadOptions();
 
   @Option(
       names = "--warmup",
-      defaultValue = "0",
+      paramLabel = "N",
       description =
-          "Seconds that the workload runs before the measured --seconds. Needs --operations 0 (default ${DEFAULT-VALUE}).")
-  long warmup;
-
-  @Option(
-      names = "--html",
-      paramLabel = "FILE",
-      description = "Also write the run phase as a page with charts of rate and latency over time.")
-  @Nullable
-  Path html;
-
-  @Option(
-      names = "--threads",
-      defaultValue = "16",
-      description = "Client threads (default ${DEFAULT-VALUE}).")
-  int threads;
-
-  @Option(
-      names = "--rate",
-      defaultValue = "0",
-      description = "Target operations per second. 0: no limit (default ${DEFAULT-VALUE}).")
-  long rate;
-
-  @Option(
-      names = "--field-bytes",
-      defaultValue = "256",
-      description = "Size of the single field of a record (default ${DEFAULT-VALUE}).")
-  int fieldBytes;
+          "Seconds that the workload runs before the measured --seconds. Needs --operations 0. Default: 0.")
+  private long warmup;
 
   @Option(
       names = "--async",
       description =
           "Use the asynchronous client instead of YCSB's threads. With --rate, operations start at fixed times, and latency counts from these; without it, --threads operations are in progress.")
-  boolean async;
-
-  @Option(names = "--skip-load", description = "Skip the load phase: the records already exist.")
-  boolean skipLoad;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+  private boolean async;
 
   @Option(
-      names = "--db",
+      names = "--html",
+      paramLabel = "FILE",
       description =
-          "Class of another YCSB binding, to measure another system with the same workloads.")
-  @Nullable
-  String binding;
-
-  @Option(names = "--db-path", description = "Class path of --db, which includes YCSB.")
-  String bindingPath = "";
-
-  @Option(names = "--db-jvm-option", description = "Option of the JVM for --db; repeatable.")
-  List<String> bindingOptions = List.of();
-
-  @Option(names = "--property", description = "YCSB property for --db, name=value; repeatable.")
-  Map<String, String> properties = Map.of();
-
-  @Mixin
-  private ConnectionOptions connection = new ConnectionOptions();
-
-  @Option(names = "--json", description = "Print YCSB's measurements as JSON.")
-  boolean json;
+          "Also write the last phase as a page: rate, latency and number of stores over time, and the settings.")
+  private @Nullable Path html;
 
   @Option(
       names = "--raw",
       description = "Print YCSB's own progress lines and measurements instead of a table.")
-  boolean raw;
+  private boolean raw;
+
+  @Option(
+      names = "--db-path",
+      paramLabel = "PATH",
+      description = "Class path of --db, which includes YCSB. Default: that of this command.")
+  private String bindingPath = "";
+
+  @Option(
+      names = "--db-jvm-option",
+      paramLabel = "OPTION",
+      description = "Option of the JVM of YCSB's client; repeatable.")
+  private List<String> jvmOptions = List.of();
+
+  @Mixin
+  private ConnectionOptions connection = new ConnectionOptions();
 
   @Override
   public Integer call() throws Exception {
-    YcsbWorkload chosen = YcsbWorkload.named(workload);
-    checkOptions();
-    if (binding != null) {
-      YcsbBinding other = new YcsbBinding(binding, bindingPath, bindingOptions, properties);
-      return async ? runAsync(chosen, AsyncStore.of(other)) : run(chosen, "", Map.of(), other);
+    YcsbSettings settings = workload.settings(optionsAsSettings());
+    List<Phase> phases = phases(settings);
+    check(settings);
+    Properties properties = new Properties();
+    properties.putAll(connection.properties());
+    properties.putAll(settings.properties());
+    ConnectionOptions chosen = ConnectionOptions.of(properties);
+    Optional<String> binding = settings.find("db");
+    Optional<String> etcd = settings.find(EtcdYcsb.ENDPOINTS);
+    if (binding.isPresent()) {
+      String path = bindingPath.isEmpty() ? YcsbBinding.ownClassPath() : bindingPath;
+      return run(
+          phases,
+          Target.other(new YcsbBinding(binding.get(), path, jvmOptions, settings.ofBindings())));
     }
-    String reachable = connection.pd();
-    if (responds(reachable)) {
-      return run(chosen, reachable, connection.properties());
+    if (etcd.isPresent()) {
+      settings.forbid(ConnectionOptions.PD, "with --etcd");
+      return run(phases, Target.etcd(etcd.get(), chosen, jvmOptions));
     }
-    if (spec.commandLine().getParseResult().hasMatchedOption("--pd")
-        || System.getenv("QUORATE_PD") != null) {
-      System.err.printf(
-          "No placement driver responds at %s: check --pd or QUORATE_PD; without them a cluster is started for the run.%n",
-          reachable);
-      return NOT_REACHED;
+    boolean mayEmbed = phases.size() > 1
+        && settings.find(ConnectionOptions.PD).isEmpty()
+        && System.getenv("QUORATE_PD") == null
+        && chosen.namespace().isEmpty()
+        && chosen.login().isEmpty()
+        && chosen.transport().tls().isEmpty();
+    Optional<Target> cluster = connect(chosen, mayEmbed);
+    return cluster.isPresent() ? run(phases, cluster.get()) : runEmbedded(phases, properties);
+  }
+
+  /** Returns the properties that the options of the phase and of the connection stand for. */
+  private List<Setting> optionsAsSettings() {
+    List<Setting> settings = new ArrayList<>();
+    boolean load = onlyLoad || only == Phase.Kind.LOAD;
+    boolean run = onlyRun || only == Phase.Kind.RUN;
+    if (load && run) {
+      throw new IllegalArgumentException("choose load or run; without them, both are executed");
     }
-    System.err.printf(
-        Locale.ROOT,
-        "No cluster on %s: starting an embedded one of %d stores and %d regions for this run.%n",
-        reachable,
-        EMBEDDED_STORES,
-        EMBEDDED_REGIONS);
+    if (load || run) {
+      settings.add(new Setting("dotransactions", Boolean.toString(run), run ? "run" : "load"));
+    }
+    connection.properties().forEach((name, value) -> {
+      String option = name.replace("quorate.", "--");
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        settings.add(new Setting(name, value, option));
+      }
+    });
+    return settings;
+  }
+
+  private List<Phase> phases(YcsbSettings settings) {
+    Phase load = new Phase(Phase.Kind.LOAD, settings, 0);
+    Phase run = new Phase(Phase.Kind.RUN, settings, warmup);
+    if (settings.text("dotransactions", "").equals("false")) {
+      if (warmup != 0) {
+        throw new IllegalArgumentException("--warmup does not go with load");
+      }
+      return List.of(load);
+    }
+    long seconds = settings.number("maxexecutiontime", 0);
+    if (settings.find("operationcount").isEmpty() && seconds == 0) {
+      throw new IllegalArgumentException(
+          "the workload has no end: set operationcount or maxexecutiontime");
+    }
+    if (warmup < 0 || (warmup > 0 && (seconds == 0 || run.operations() != 0))) {
+      throw new IllegalArgumentException(
+          "--warmup must not be negative, and needs --seconds and --operations 0");
+    }
+    return settings.isSet("dotransactions") ? List.of(run) : List.of(load, run);
+  }
+
+  /** Refuses the settings that the other options would leave without effect. */
+  private void check(YcsbSettings settings) {
+    if (needsTimeline()) {
+      String condition = "with --async, --warmup or --html";
+      settings.require("exporter", YcsbProperties.TEXT_EXPORTER, condition);
+      settings.require("measurementtype", "hdrhistogram", condition);
+      settings.forbid("hdrhistogram.fileoutput", condition);
+      settings.forbid("hdrhistogram.output.path", condition);
+    }
+    if (async) {
+      YcsbProperties.OF_YCSB_CLIENT.forEach(name -> settings.forbid(name, "with --async"));
+      settings.require("workload", YcsbProperties.CORE_WORKLOAD, "with --async");
+      if (!jvmOptions.isEmpty()) {
+        throw new IllegalArgumentException(
+            "--async starts no JVM: use QUORATE_JAVA_OPTS instead of --db-jvm-option");
+      }
+    }
+    if (!bindingPath.isEmpty() && settings.find("db").isEmpty()) {
+      throw new IllegalArgumentException("--db-path needs --db");
+    }
+    Optional.ofNullable(html).ifPresent(ResultPage::requireWritable);
+    settings.find("exportfile").map(Path::of).ifPresent(ResultPage::requireWritable);
+  }
+
+  private boolean needsTimeline() {
+    return async || warmup > 0 || html != null;
+  }
+
+  /** Returns an empty value if no cluster responds and one may be started instead. */
+  private Optional<Target> connect(ConnectionOptions chosen, boolean mayEmbed) {
+    try {
+      return Optional.of(Target.sdk(chosen, jvmOptions));
+    } catch (RuntimeException e) {
+      Failure failure = Failure.of(e);
+      if (failure.exitCode() != ExitCode.UNAVAILABLE) {
+        throw e;
+      }
+      if (mayEmbed) {
+        return Optional.empty();
+      }
+      throw new CommandFailedException(new Failure(
+          failure.message() + "; check that the cluster is running and that --pd " + chosen.pd()
+              + " is right",
+          ExitCode.UNAVAILABLE));
+    }
+  }
+
+  private int runEmbedded(List<Phase> phases, Properties properties) throws Exception {
+    report("No cluster on " + ConnectionOptions.DEFAULT_PD + ": starting an embedded one of "
+        + EMBEDDED_STORES + " stores and " + EMBEDDED_REGIONS + " regions for this run.");
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(EMBEDDED_STORES)
         .splitKeys(SplitKeys.evenly(EMBEDDED_REGIONS, "user"))
         .start()) {
-      return run(chosen, cluster.pdAddresses(), Map.of());
+      properties.setProperty(ConnectionOptions.PD, cluster.pdAddresses());
+      return run(phases, Target.sdk(ConnectionOptions.of(properties), jvmOptions));
     }
   }
 
-  private void checkOptions() {
-    if (json && (async || warmup != 0 || html != null)) {
-      throw new IllegalArgumentException("--json does not go with --async, --warmup or --html");
-    }
-    if (async && binding != null && !bindingOptions.isEmpty()) {
-      throw new IllegalArgumentException(
-          "--async starts no JVM: use QUORATE_JAVA_OPTS instead of --db-jvm-option");
-    }
-    if (warmup < 0 || (warmup > 0 && (seconds <= 0 || operations != 0))) {
-      throw new IllegalArgumentException(
-          "--warmup must not be negative, and needs --seconds and --operations 0");
-    }
-    if (html != null
-        && (Files.isDirectory(html)
-            || !Files.isWritable(html.toAbsolutePath().resolveSibling(".")))) {
-      throw new IllegalArgumentException(
-          "--html must name a file in a writable directory: " + html);
-    }
-  }
-
-  private int run(YcsbWorkload chosen, String reachable, Map<String, String> security)
-      throws Exception {
-    return async
-        ? runAsync(chosen, new AsyncStore.Sdk(open(reachable)))
-        : run(chosen, reachable, security, YcsbBinding.quorate(reachable, security));
-  }
-
-  private QuorateClient open(String reachable) {
-    return ConnectionOptions.of(propertiesFor(reachable)).open();
-  }
-
-  private Properties propertiesFor(String reachable) {
-    Properties all = new Properties();
-    connection.properties().forEach(all::setProperty);
-    all.setProperty(ConnectionOptions.PD, reachable);
-    return all;
-  }
-
-  private int runAsync(YcsbWorkload chosen, AsyncStore store)
-      throws IOException, InterruptedException {
-    try (store) {
-      AsyncWorkload work = new AsyncWorkload(store, chosen, records, fieldBytes);
-      if (!skipLoad
-          && print(
-                  "-- load",
-                  new AsyncRun(0, LOAD_IN_FLIGHT, new Timeline(0)).run(work::load, records, 0))
-              != 0) {
-        return 1;
+  private int run(List<Phase> phases, Target target) throws Exception {
+    try (target;
+        AsyncStore store = async ? target.store().open() : null) {
+      for (Phase phase : phases) {
+        boolean last = !phase.isLoad() || phases.size() == 1;
+        Timeline timeline = new Timeline(phase.warmupSeconds(), /* withParts= */ !async);
+        String measured;
+        try (TaskScheduler counter = new TaskScheduler("store-count")) {
+          if (last && html != null) {
+            countStores(target, timeline);
+            counter
+                .task("count of the stores", () -> countStores(target, timeline))
+                .every(Duration.ofSeconds(1));
+          }
+          measured = store == null
+              ? runThreads(phase, target, last && needsTimeline() ? timeline : null)
+              : runAsync(phase, store, timeline, last);
+        }
+        boolean succeeded = print(phase, measured);
+        if (last && !measured.isEmpty()) {
+          save(phase, target, measured, timeline);
+        }
+        if (!succeeded) {
+          return ExitCode.NO;
+        }
       }
-      Timeline timeline = new Timeline(warmup);
-      AsyncRun loop = new AsyncRun(rate, rate == 0 ? threads : MAX_IN_FLIGHT, timeline);
-      return report(chosen, loop.run(work::next, operations, warmup + seconds), timeline);
+      return ExitCode.OK;
     }
+  }
+
+  private static void countStores(Target target, Timeline timeline) {
+    double count = target
+        .stores()
+        .get()
+        .handle((stores, failure) -> failure == null ? (double) stores : Double.NaN)
+        .join();
+    timeline.addStores(System.currentTimeMillis(), count);
+  }
+
+  /** Runs a phase with YCSB's client, and returns the measurements. */
+  private String runThreads(Phase phase, Target target, @Nullable Timeline timeline)
+      throws IOException, InterruptedException {
+    String whole = new YcsbRun(phase, target.binding()).run(timeline, line -> {
+      if (showsProgress(phase) || !YcsbText.isStatus(line)) {
+        (raw ? Optional.of(line) : YcsbText.progress(line, phase)).ifPresent(this::report);
+      }
+    });
+    return timeline == null || warmup == 0 || !YcsbText.hasSuccess(whole)
+        ? whole
+        : timeline.export(phase.settings().percentiles()) + YcsbText.results(whole);
   }
 
   /**
-   * Prints the measurements of the run phase, and writes its page. Returns 1 if operations failed.
+   * Runs a phase with the asynchronous client, and returns the measurements.
+   *
+   * @param last false for a load that only prepares the run, and so has no limit of its rate
    */
-  private int report(YcsbWorkload chosen, String measured, Timeline timeline) throws IOException {
-    int code = print("-- run " + chosen, measured);
+  private String runAsync(Phase phase, AsyncStore store, Timeline timeline, boolean last)
+      throws InterruptedException {
+    AsyncWorkload work = new AsyncWorkload(store, phase.properties());
+    long rate = last ? phase.settings().number("target", 0) : 0;
+    int threads = last ? (int) phase.settings().number("threadcount", 1) : LOAD_IN_FLIGHT;
+    String results = new AsyncRun(phase, timeline, showsProgress(phase) ? this::report : line -> {})
+        .run(phase.isLoad() ? work::load : work::next, rate, rate == 0 ? threads : MAX_IN_FLIGHT);
+    return timeline.export(phase.settings().percentiles()) + results;
+  }
+
+  private static boolean showsProgress(Phase phase) {
+    return phase.settings().text("status", "true").equals("true");
+  }
+
+  /** Prints the measurements of a phase. Returns whether all its operations succeeded. */
+  private boolean print(Phase phase, String measured) {
+    YcsbSettings settings = phase.settings();
+    boolean text = settings
+        .text("exporter", YcsbProperties.TEXT_EXPORTER)
+        .equals(YcsbProperties.TEXT_EXPORTER);
+    boolean table =
+        text && !raw && settings.text("measurementtype", "hdrhistogram").equals("hdrhistogram");
+    PrintWriter out = spec.commandLine().getOut();
+    if (text) {
+      out.println(phase.isLoad() ? "-- load" : "-- run " + workload.name());
+    }
+    out.print(table ? YcsbText.table(measured, settings.percentiles()) : measured);
+    out.flush();
+    if (YcsbText.hasFailure(measured)) {
+      report("Some operations failed: see the lines with a Return= value other than OK.");
+      return false;
+    }
+    if (!YcsbText.hasSuccess(measured)) {
+      report("YCSB's client has completed no operation: see its messages above.");
+      return false;
+    }
+    return true;
+  }
+
+  /** Writes the page and YCSB's {@code exportfile}. */
+  private void save(Phase phase, Target target, String measured, Timeline timeline)
+      throws IOException {
+    YcsbSettings settings = phase.settings();
+    Optional<String> export = settings.find("exportfile");
+    if (export.isPresent()) {
+      Files.writeString(Path.of(export.get()), measured);
+    }
     if (html != null) {
-      String title = String.format(
-          Locale.ROOT,
-          "YCSB workload %s on %s: %,d records of %,d B",
-          chosen,
-          binding == null ? "Quorate" : binding,
-          records,
-          fieldBytes);
-      Files.writeString(html, ResultPage.of(title, YcsbText.table(measured), timeline));
-    }
-    return code;
-  }
-
-  /** Prints the measurements of a phase. Returns 1 if operations failed. */
-  private int print(String title, String measured) {
-    if (!json) {
-      System.out.println(title);
-    }
-    System.out.print(json || raw ? measured : YcsbText.table(measured));
-    if (FAILED.matcher(measured).find()) {
-      System.err.println(
-          "Some operations failed: see the lines with a Return= value other than OK.");
-      return 1;
-    }
-    return 0;
-  }
-
-  private int run(
-      YcsbWorkload chosen, String reachable, Map<String, String> security, YcsbBinding used)
-      throws Exception {
-    YcsbRun run = new YcsbRun(
-        chosen,
-        records,
-        operations,
-        warmup + seconds,
-        threads,
-        rate,
-        fieldBytes,
-        reachable,
-        security);
-    if (!skipLoad) {
-      int loaded = phase(run, used, YcsbRun.Phase.LOAD);
-      if (loaded != 0) {
-        return loaded;
-      }
-    }
-    return phase(run, used, YcsbRun.Phase.RUN);
-  }
-
-  private int phase(YcsbRun run, YcsbBinding used, YcsbRun.Phase phase) throws Exception {
-    Path directory = Files.createTempDirectory("quorate-ycsb");
-    try {
-      Path export = Files.createFile(directory.resolve("export"));
-      IntervalLogs logs = new IntervalLogs(directory);
-      boolean overTime = phase == YcsbRun.Phase.RUN && (warmup > 0 || html != null);
-      int code = run.run(phase, export, json, overTime ? logs.enabledIn(used) : used, line -> {
-        logs.onProgress(line);
-        (raw ? Optional.of(line) : YcsbText.progress(line)).ifPresent(System.err::println);
-      });
-      String whole = Files.readString(export);
-      if (code != 0 || !overTime) {
-        int failed =
-            print(phase == YcsbRun.Phase.LOAD ? "-- load" : "-- run " + run.workload(), whole);
-        return code == 0 ? failed : code;
-      }
-      Timeline timeline = new Timeline(warmup);
-      logs.addTo(timeline);
-      return report(
-          run.workload(),
-          warmup == 0 ? whole : timeline.export(/* withParts= */ true) + YcsbText.results(whole),
-          timeline);
-    } finally {
-      Directories.delete(directory);
+      Map<String, String> shown = settings.publishable();
+      shown.put("client", target.client() + (async ? ", asynchronous" : ", YCSB's threads"));
+      String name = settings.text(
+          "label", (phase.isLoad() ? "load" : workload.name()) + " by " + target.client());
+      String table = YcsbText.table(measured, settings.percentiles());
+      Files.writeString(html, ResultPage.of(List.of(RunResult.of(name, shown, table, timeline))));
     }
   }
 
-  private boolean responds(String reachable) {
-    try (QuorateClient client = open(reachable)) {
-      return client
-          .placement()
-          .awaitMembers()
-          .handle((members, failure) -> failure == null)
-          .join();
-    }
+  private void report(String line) {
+    spec.commandLine().getErr().println(line);
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.bench.ycsb;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts the output of YCSB's client into progress lines and a table. Pure. */
 final class YcsbText {
@@ -18,13 +18,7 @@ final class YcsbText {
       "|DBWrapper: .*|Command line: .*|YCSB Client.*|Loading workload.*|Starting test.*"
           + "|Maximum execution time specified.*|Maximum time elapsed.*|Stop requested.*|Still waiting for thread.*|Could not wait until max.*");
   private static final Pattern MEASUREMENT = Pattern.compile("\\[([^]]+)], ([^,]+), (\\S+)");
-  private static final List<String> LATENCIES = List.of(
-      "AverageLatency(us)",
-      "50thPercentileLatency(us)",
-      "99thPercentileLatency(us)",
-      "99.9PercentileLatency(us)",
-      "MaxLatency(us)");
-  private static final String ROW = "%-18s %11s %9s %9s %9s %9s %9s%n";
+  private static final Pattern FAILURE = Pattern.compile("Return=(?!OK)");
 
   private YcsbText() {}
 
@@ -32,14 +26,44 @@ final class YcsbText {
    * Returns what to show for a line of YCSB's standard error. Unknown lines, such as errors, are
    * kept.
    */
-  static Optional<String> progress(String line) {
+  static Optional<String> progress(String line, Phase phase) {
     Matcher status = STATUS.matcher(line);
     if (status.matches()) {
       return Optional.ofNullable(status.group(3))
-          .map(rate ->
-              status.group(1) + " s: " + status.group(2) + " operations, " + rate + " per second");
+          .map(rate -> phase.progress(
+              Long.parseLong(status.group(1)),
+              Long.parseLong(status.group(2)),
+              Long.parseLong(rate)));
     }
     return NOISE.matcher(line.strip()).matches() ? Optional.empty() : Optional.of(line);
+  }
+
+  static boolean isStatus(String line) {
+    return STATUS.matcher(line).matches();
+  }
+
+  static boolean hasSuccess(String exported) {
+    return exported.contains("Return=OK");
+  }
+
+  static boolean hasFailure(String exported) {
+    return FAILURE.matcher(exported).find();
+  }
+
+  /** Returns YCSB's name for the latency at a percentile. */
+  static String latencyName(double percentile) {
+    String number = number(percentile);
+    String suffix = switch (number.matches("1\\d") ? '0' : number.charAt(number.length() - 1)) {
+      case '1' -> "st";
+      case '2' -> "nd";
+      case '3' -> "rd";
+      default -> "th";
+    };
+    return number + (number.contains(".") ? "" : suffix) + "PercentileLatency(us)";
+  }
+
+  private static String number(double percentile) {
+    return Double.toString(percentile).replaceFirst("\\.0$", "");
   }
 
   /** Returns one measurement as YCSB exports it. */
@@ -57,7 +81,7 @@ final class YcsbText {
   }
 
   /** Returns a table of the measurements that YCSB has exported as text. */
-  static String table(String exported) {
+  static String table(String exported, List<Double> percentiles) {
     Map<String, Map<String, Double>> kinds = new LinkedHashMap<>();
     for (String line : exported.lines().toList()) {
       Matcher parts = MEASUREMENT.matcher(line);
@@ -71,16 +95,18 @@ final class YcsbText {
     if (overall == null) {
       return exported;
     }
-    StringBuilder table = new StringBuilder(String.format(
-        ROW, "operation", "count", "mean ms", "p50 ms", "p99 ms", "p99.9 ms", "max ms"));
+    Map<String, String> columns = columns(percentiles);
+    StringBuilder table = new StringBuilder(row("operation", "count", columns.values().stream()));
     StringBuilder failures = new StringBuilder();
     kinds.forEach((kind, values) -> {
       long count = values.getOrDefault("Operations", 0.0).longValue();
       if (count > 0 && !kind.equals("CLEANUP")) {
-        List<Object> cells = new ArrayList<>(List.of(kind.toLowerCase(Locale.ROOT), count));
-        LATENCIES.forEach(name -> cells.add(
-            String.format(Locale.ROOT, "%.2f", values.getOrDefault(name, Double.NaN) / 1000)));
-        table.append(String.format(ROW, cells.toArray()));
+        table.append(row(
+            kind.toLowerCase(Locale.ROOT),
+            Long.toString(count),
+            columns.keySet().stream()
+                .map(name -> values.getOrDefault(name, Double.NaN) / 1000)
+                .map(millis -> String.format(Locale.ROOT, "%.2f", millis))));
       }
       values.forEach((name, value) -> {
         if (name.startsWith("Return=") && !name.equals("Return=OK")) {
@@ -101,5 +127,20 @@ final class YcsbText {
             overall.getOrDefault("Throughput(ops/sec)", 0.0),
             overall.getOrDefault("RunTime(ms)", 0.0) / 1000))
         .toString();
+  }
+
+  /** Returns the titles of the columns of latencies, by YCSB's names. */
+  private static Map<String, String> columns(List<Double> percentiles) {
+    Map<String, String> columns = new LinkedHashMap<>();
+    columns.put("AverageLatency(us)", "mean ms");
+    percentiles.forEach(each -> columns.put(latencyName(each), "p" + number(each) + " ms"));
+    columns.put("MaxLatency(us)", "max ms");
+    return columns;
+  }
+
+  private static String row(String operation, String count, Stream<String> latencies) {
+    return String.format("%-18s %11s", operation, count)
+        + latencies.map(cell -> String.format(" %9s", cell)).collect(Collectors.joining())
+        + System.lineSeparator();
   }
 }

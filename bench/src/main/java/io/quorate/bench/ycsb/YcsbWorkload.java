@@ -1,10 +1,10 @@
 package io.quorate.bench.ycsb;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
@@ -31,7 +31,7 @@ public enum YcsbWorkload {
       "zipfian",
       Map.of("readproportion", "0.5", "readmodifywriteproportion", "0.5"));
 
-  private static final List<String> PROPORTIONS = List.of(
+  static final List<String> PROPORTIONS = List.of(
       "readproportion",
       "updateproportion",
       "insertproportion",
@@ -74,12 +74,11 @@ public enum YcsbWorkload {
    * Returns the YCSB properties of this workload. Proportions that the workload does not define are
    * 0.
    */
-  public Properties properties() {
-    Properties properties = new Properties();
-    properties.setProperty("workload", "site.ycsb.workloads.CoreWorkload");
-    properties.setProperty("requestdistribution", distribution);
-    PROPORTIONS.forEach(name -> properties.setProperty(name, "0"));
-    mix.forEach(properties::setProperty);
+  public Map<String, String> settings() {
+    Map<String, String> properties = new HashMap<>();
+    properties.put("requestdistribution", distribution);
+    PROPORTIONS.forEach(name -> properties.put(name, "0"));
+    properties.putAll(mix);
     return properties;
   }
 }

@@ -2,22 +2,43 @@ package io.quorate.bench.ycsb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class YcsbTextTest {
+  private static final Phase LOAD =
+      new Phase(Phase.Kind.LOAD, YcsbSettingsTest.parse("--records", "90000"), 0);
+
+  @Test
+  void aRunEndsAtItsFirstLimit() {
+    YcsbSettings both = YcsbSettingsTest.parse("--operations", "1000", "--seconds", "30");
+    Phase run = new Phase(Phase.Kind.RUN, both, 0);
+    assertThat(run.progress(10, 500, 50)).endsWith(", 10 s left");
+    assertThat(run.progress(10, 100, 10)).endsWith(", 20 s left");
+    assertThat(run.progress(10, 1000, 10)).endsWith("per second");
+  }
+
+  @Test
+  void percentilesHaveTheNamesOfYcsb() {
+    assertThat(List.of(1.0, 12.0, 22.0, 93.0, 99.91, 100.0))
+        .map(percentile -> YcsbText.latencyName(percentile).replaceFirst("Percentile.*", ""))
+        .containsExactly("1st", "12th", "22nd", "93rd", "99.91", "100th");
+  }
+
   @Test
   void progressIsOneShortLine() {
-    assertThat(
-            YcsbText.progress(
-                "2026-01-01 10:00:00:000 0 sec: 0 operations; est completion in 106751991167300 days 15 hours"))
+    assertThat(YcsbText.progress(
+            "2026-01-01 10:00:00:000 0 sec: 0 operations; est completion in 106751991167300 days 15 hours",
+            LOAD))
         .isEmpty();
-    assertThat(
-            YcsbText.progress(
-                "2026-01-01 10:00:02:000 2 sec: 900 operations; 450.5 current ops/sec; est completion in 9 seconds [READ: Count=4]"))
-        .contains("2 s: 900 operations, 450 per second");
-    assertThat(YcsbText.progress("DBWrapper: report latency for each error is false"))
+    assertThat(YcsbText.progress(
+            "2026-01-01 10:00:02:000 2 sec: 900 operations; 450.5 current ops/sec; est completion in 9 seconds [READ: Count=4]",
+            LOAD))
+        .contains("2 s: 900 of 90000 records, 450 per second, 3 min 18 s left");
+    assertThat(YcsbText.progress("DBWrapper: report latency for each error is false", LOAD))
         .isEmpty();
-    assertThat(YcsbText.progress("Error inserting, not retrying any more.")).isPresent();
+    assertThat(YcsbText.progress("Error inserting, not retrying any more.", LOAD))
+        .isPresent();
   }
 
   @Test
@@ -35,7 +56,7 @@ class YcsbTextTest {
         [READ], 99.9PercentileLatency(us), 8000
         [READ], Return=OK, 1000
         [READ], Return=ERROR, 2
-        """);
+        """, List.of(50.0, 99.0, 99.9));
     assertThat(table.replaceAll(" +", " ").lines().skip(1))
         .containsExactly(
             "read 1000 1.23 1.00 5.00 8.00 9.00",

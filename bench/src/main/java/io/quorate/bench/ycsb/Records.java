@@ -1,0 +1,107 @@
+package io.quorate.bench.ycsb;
+
+import io.quorate.concurrent.Futures;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import site.ycsb.workloads.CoreWorkload;
+
+/**
+ * YCSB's records in a key-value store, in the same form for every system: a record is one key, and
+ * its fields are one value. A missing record fails with {@link NoSuchElementException}.
+ * Thread-safe.
+ */
+final class Records {
+  private static final int UPDATE_ATTEMPTS = 10_000;
+
+  private final AsyncStore store;
+  private final boolean updatesAllFields;
+
+  Records(AsyncStore store, Properties workload) {
+    this.store = store;
+    this.updatesAllFields = Boolean.parseBoolean(workload.getProperty("writeallfields"))
+        || "1".equals(workload.getProperty("fieldcount"));
+  }
+
+  /** The keys of YCSB's default table have no prefix. Those of another begin with its name. */
+  private static byte[] key(String table, String key) {
+    return (table.equals(CoreWorkload.TABLENAME_PROPERTY_DEFAULT) ? key : table + "/" + key)
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Completes with the encoded record. */
+  CompletableFuture<byte[]> read(String table, String key) {
+    return store.get(key(table, key)).thenApply(found -> existing(found, key));
+  }
+
+  private static byte[] existing(byte @Nullable [] value, String key) {
+    if (value == null) {
+      throw new NoSuchElementException("the record " + key + " was not loaded");
+    }
+    return value;
+  }
+
+  /**
+   * Completes with the encoded records from a key on. YCSB's keys are a word and a number, so the
+   * scan ends before the first key with that word that is not followed by a digit.
+   */
+  CompletableFuture<List<byte[]>> scan(String table, String from, int limit) {
+    int number = from.length();
+    while (number > 0 && Character.isDigit(from.charAt(number - 1))) {
+      number--;
+    }
+    String end = from.substring(0, number) + (char) ('9' + 1);
+    return store.range(key(table, from), key(table, end), limit);
+  }
+
+  CompletableFuture<?> insert(String table, String key, Map<String, byte[]> fields) {
+    return store.put(key(table, key), RecordCodec.encode(fields));
+  }
+
+  /**
+   * Replaces fields. If these are not all, the record is read, and written only if it has not
+   * changed meanwhile. So concurrent updates of other fields remain.
+   */
+  CompletableFuture<?> update(String table, String key, Map<String, byte[]> fields) {
+    if (updatesAllFields) {
+      return insert(table, key, fields);
+    }
+    Function<byte @Nullable [], byte[]> change = value -> {
+      Map<String, byte[]> record = RecordCodec.decode(existing(value, key));
+      record.putAll(fields);
+      return RecordCodec.encode(record);
+    };
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    modify(key(table, key), change, UPDATE_ATTEMPTS, done);
+    return done;
+  }
+
+  private void modify(
+      byte[] key,
+      Function<byte @Nullable [], byte[]> change,
+      int attempts,
+      CompletableFuture<Boolean> done) {
+    Futures.onComplete(store.tryModify(key, change), (written, failure) -> {
+      if (failure != null) {
+        done.completeExceptionally(failure);
+      } else if (Boolean.TRUE.equals(written)) {
+        done.complete(true);
+      } else if (attempts > 1) {
+        modify(key, change, attempts - 1, done);
+      } else {
+        done.completeExceptionally(new IllegalStateException(
+            "other updates changed the record during " + UPDATE_ATTEMPTS + " attempts"));
+      }
+    });
+  }
+
+  /** Completes with whether the record existed. */
+  CompletableFuture<Boolean> delete(String table, String key) {
+    return store.delete(key(table, key));
+  }
+}

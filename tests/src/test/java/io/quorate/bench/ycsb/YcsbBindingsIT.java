@@ -1,0 +1,147 @@
+package io.quorate.bench.ycsb;
+
+import static io.quorate.bench.ycsb.YcsbRunIT.MIXED;
+import static io.quorate.bench.ycsb.YcsbRunIT.QUICK_JVM;
+import static io.quorate.bench.ycsb.YcsbRunIT.quorate;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.auth.ClusterKey;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.embedded.FreePorts;
+import io.quorate.testing.EtcdProcess;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import site.ycsb.BasicDB;
+import site.ycsb.ByteIterator;
+import site.ycsb.Status;
+
+/** Runs YCSB by etcd's API, by other bindings, and from YCSB's own command line. */
+@Timeout(300)
+class YcsbBindingsIT {
+  @TempDir
+  private Path directory;
+
+  @Test
+  void runsAgainstEtcd() throws IOException {
+    assumeTrue(EtcdProcess.installed().isPresent());
+    Path file = Files.writeString(directory.resolve("workload"), MIXED);
+    try (EtcdProcess etcd =
+        EtcdProcess.start(EtcdProcess.installed().orElseThrow(), directory, FreePorts.take(2))) {
+      String ycsb = "bench ycsb --timeout=60s --etcd http://" + etcd.address();
+      quorate(0, ycsb + " load --async -P", file);
+      assertThat(quorate(0, ycsb + " run -P", file, QUICK_JVM)).contains("\nverify ", "\nscan ");
+    }
+  }
+
+  @Test
+  void allClientsLogInAndShareTheRecords() throws Exception {
+    Path ycsb = directory.resolve("ycsb");
+    Files.createDirectories(ycsb.resolve("workloads"));
+    Path file = Files.writeString(
+        ycsb.resolve("workloads/workloada"), MIXED + "workload=" + YcsbProperties.CORE_WORKLOAD);
+    try (EmbeddedCluster cluster =
+        EmbeddedCluster.builder().stores(1).clusterKey(ClusterKey.random()).start()) {
+      String pd = "--timeout=60s --pd=" + cluster.pdAddresses();
+      quorate(0, "user add root:secret " + pd);
+      quorate(0, "user grant-role root root " + pd);
+      quorate(0, "auth enable " + pd);
+
+      assertThat(quorate(ExitCode.REFUSED, "bench ycsb load --user root:wrong " + pd))
+          .contains("wrong user name or password");
+      assertThat(runDocumentedCommand(ycsb, cluster.pdAddresses()))
+          .contains("[INSERT], Return=OK, 200");
+      String run = "bench ycsb run --async --user root:secret ";
+      quorate(0, run + pd + " -P", file);
+      quorate(0, run + "--timeout=60s --etcd " + cluster.storeAddress(1) + " -P", file);
+    }
+  }
+
+  /** Runs the manual's command for an unmodified YCSB, with the directories of both archives. */
+  private String runDocumentedCommand(Path ycsb, String pd) throws Exception {
+    Path quorate = directory.resolve("quorate");
+    link("bench/target/lib", "{core-0,htrace,jackson}*.jar", ycsb.resolve("lib"));
+    link("cli/target/lib", "*.jar", quorate.resolve("lib"));
+    link("cli/target", "quorate-cli-*[0-9].jar", quorate.resolve("lib"));
+    link("bench/target", "quorate-bench-*[0-9].jar", quorate.resolve("lib/tools"));
+    link("cli/target/lib", "HdrHistogram*.jar", ycsb.resolve("lib"));
+    Matcher command = Pattern.compile("(?s)```sh\n(java -cp .*?)```")
+        .matcher(Files.readString(Path.of("..", "docs", "ycsb.md")));
+    assertThat(command.find()).isTrue();
+    Path output = directory.resolve("output");
+    ProcessBuilder shell = new ProcessBuilder(
+            "sh", "-c", "exec " + command.group(1).replace("127.0.0.1:2381", pd))
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile());
+    String java = Path.of(System.getProperty("java.ycsb"), "bin").toString();
+    shell
+        .environment()
+        .putAll(Map.of(
+            "YCSB_HOME",
+            ycsb.toString(),
+            "QUORATE_HOME",
+            quorate.toString(),
+            "QUORATE_USER",
+            "root:secret",
+            "JAVA_TOOL_OPTIONS",
+            "-XX:TieredStopAtLevel=1",
+            "PATH",
+            java + File.pathSeparator + System.getenv("PATH")));
+    Process process = shell.start();
+    try {
+      assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+    return Files.readString(output);
+  }
+
+  private static void link(String from, String glob, Path to) throws IOException {
+    Files.createDirectories(to);
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of("..", from), glob)) {
+      for (Path jar : jars) {
+        Files.createSymbolicLink(to.resolve(jar.getFileName()), jar.toAbsolutePath());
+      }
+    }
+  }
+
+  @Test
+  void scansRunUntilTheirTimeIsOverWithoutALimitOfOperations() {
+    assertThat(quorate(
+            0,
+            "bench ycsb -t -db site.ycsb.BasicDB -p basicdb.verbose=false -p basicdb.simulatedelay=2"
+                + " --workload e --records 1000 --operations 0 --warmup 1 --seconds 4 -threads 2",
+            QUICK_JVM))
+        .containsPattern("\nscan +[1-9]");
+  }
+
+  @Test
+  void failsIfTheBindingThrows() {
+    assertThat(quorate(
+            ExitCode.NO,
+            "bench ycsb run --workload c -threads 1 -db",
+            ThrowingBinding.class.getName(),
+            QUICK_JVM))
+        .contains("broken binding", "completed no operation");
+  }
+
+  /** Throws at each read. */
+  public static final class ThrowingBinding extends BasicDB {
+    @Override
+    public Status read(
+        String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
+      throw new IllegalStateException("broken binding");
+    }
+  }
+}
