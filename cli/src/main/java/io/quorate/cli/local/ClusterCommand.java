@@ -8,8 +8,13 @@ import picocli.CommandLine.Spec;
 /** {@code quorate cluster …}. */
 @Command(
     name = "cluster",
-    description = "Start, stop and show a local cluster of real processes.",
-    subcommands = {ClusterStartCommand.class, ClusterStopCommand.class, ClusterStatusCommand.class})
+    description = "Start, grow, stop and show a local cluster of real processes.",
+    subcommands = {
+      ClusterStartCommand.class,
+      ClusterAddCommand.class,
+      ClusterStopCommand.class,
+      ClusterStatusCommand.class
+    })
 public final class ClusterCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -17,6 +22,7 @@ public final class ClusterCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "a command is missing: start, stop or status");
+    throw new ParameterException(
+        spec.commandLine(), "a command is missing: start, add, stop or status");
   }
 }

@@ -14,7 +14,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,21 +56,30 @@ public record ClusterHost(Path directory) {
       for (int member = 1; !layout.servers() && member <= layout.pds(); member++) {
         writeOnce(process(layout.pdName(member)), pdConfig(layout, member));
       }
-      for (int store = 1; store <= layout.stores(); store++) {
-        writeOnce(
-            process(layout.storeName(store)),
-            layout.servers()
-                ? serverConfig(layout, layout.storeName(store), store, layout.initialCluster())
-                : storeConfig(layout, store));
-      }
+      writeStores(layout, 1);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static void writeOnce(ProcessHost process, String config) throws IOException {
-    if (!Files.exists(process.configFile())) {
-      Files.writeString(process.configFile(), withoutOverridden(config));
+  /** Writes the missing configurations of the stores from this number on. */
+  void writeStores(ClusterLayout layout, int first) {
+    for (int store = first; store <= layout.stores(); store++) {
+      writeOnce(
+          process(layout.storeName(store)),
+          layout.servers()
+              ? serverConfig(layout, layout.storeName(store), store, layout.initialCluster())
+              : storeConfig(layout, store));
+    }
+  }
+
+  private static void writeOnce(ProcessHost process, String config) {
+    try {
+      if (!Files.exists(process.configFile())) {
+        Files.writeString(process.configFile(), withoutOverridden(config));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -122,30 +130,31 @@ public record ClusterHost(Path directory) {
         + layout.initialRegions().encode() + layout.pdSettings() + layout.storeSettings();
   }
 
-  /** Starts the processes that are not running. */
-  public List<ProcessHost> startMissing(ClusterLayout layout, JavaCommand java) {
-    return startMissing(layout, name -> java);
+  /** Starts the processes that are not running, with a command for the name of each. */
+  public void startMissing(ClusterLayout layout, Function<String, JavaCommand> java) {
+    for (String name : missing(layout, layout.names())) {
+      start(layout, name, java.apply(name));
+    }
   }
 
-  /** Same, with a command for the name of each process. */
-  public List<ProcessHost> startMissing(ClusterLayout layout, Function<String, JavaCommand> java) {
-    long machine = ProcessMemory.machineBytes();
-    List<ProcessHost> started = new ArrayList<>();
-    for (String name : layout.names()) {
-      ProcessHost process = process(name);
-      if (process.running().isEmpty()) {
-        layout.portsOf(name).forEach(port -> refuseUsedPort(name, port));
-        String kind = name.substring(0, name.indexOf('-'));
-        Role role = kind.equals("pd") ? Role.PLACEMENT_DRIVER : Role.STORE;
-        process.start(
-            java.apply(name)
-                .quorate(List.of(kind, "run", "--config", process.configFile().toString())),
-            MemoryBudget.ofOneAmong(
-                role, layout.stores(), layout.servers() ? 0 : layout.pds(), machine));
-        started.add(process);
-      }
-    }
-    return started;
+  /** Returns the processes that are not running. Fails if a port of one of them is in use. */
+  List<String> missing(ClusterLayout layout, List<String> names) {
+    List<String> missing =
+        names.stream().filter(name -> process(name).running().isEmpty()).toList();
+    missing.forEach(name -> layout.portsOf(name).forEach(port -> refuseUsedPort(name, port)));
+    return missing;
+  }
+
+  void start(ClusterLayout layout, String name, JavaCommand java) {
+    ProcessHost process = process(name);
+    String kind = name.substring(0, name.indexOf('-'));
+    process.start(
+        java.quorate(List.of(kind, "run", "--config", process.configFile().toString())),
+        MemoryBudget.ofOneAmong(
+            kind.equals("pd") ? Role.PLACEMENT_DRIVER : Role.STORE,
+            layout.stores(),
+            layout.servers() ? 0 : layout.pds(),
+            ProcessMemory.machineBytes()));
   }
 
   /** Fails if a port is in use. Otherwise clients could connect to another process on it. */

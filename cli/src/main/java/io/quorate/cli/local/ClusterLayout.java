@@ -126,6 +126,11 @@ public record ClusterLayout(
     return (servers ? "server-" : "store-") + store;
   }
 
+  /** Returns the number in the name of a process. */
+  static int numberOf(String name) {
+    return Integer.parseInt(name.substring(name.indexOf('-') + 1));
+  }
+
   public List<String> names() {
     List<String> names = new ArrayList<>();
     IntStream.rangeClosed(1, pds).forEach(member -> names.add(pdName(member)));
@@ -135,7 +140,7 @@ public record ClusterLayout(
 
   /** Returns the ports that a process binds. */
   public List<Integer> portsOf(String name) {
-    int number = Integer.parseInt(name.substring(name.indexOf('-') + 1));
+    int number = numberOf(name);
     return name.startsWith("pd-")
         ? List.of(ports().pd(number), ports().pdMetrics(number))
         : List.of(
@@ -180,7 +185,7 @@ public record ClusterLayout(
   }
 
   String encode() {
-    return "# Layout of this local cluster, made by 'quorate cluster start'.\n"
+    return "# Layout of this local cluster, written by 'quorate'.\n"
         + "stores=" + stores + "\n"
         + "pds=" + pds + "\n"
         + "base-port=" + basePort + "\n"

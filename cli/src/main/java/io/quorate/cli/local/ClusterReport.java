@@ -23,7 +23,7 @@ final class ClusterReport {
   }
 
   private String address(String name) {
-    int number = Integer.parseInt(name.substring(name.indexOf('-') + 1));
+    int number = ClusterLayout.numberOf(name);
     return name.startsWith("pd-") ? layout.pdAddress(number) : layout.storeAddress(number);
   }
 

@@ -33,7 +33,7 @@ final class ClusterStartCommand implements Callable<Integer> {
       names = "--stores",
       paramLabel = "N",
       description =
-          "Number of stores. It can be increased at a later start. Default: 3, or the previous value.")
+          "Number of stores. 'cluster add' or a later start increases it. Default: 3, or the previous value.")
   private @Nullable Integer stores;
 
   @Option(
@@ -77,8 +77,10 @@ final class ClusterStartCommand implements Callable<Integer> {
     ClusterLayout layout = layout(cluster.layout());
     layout.keyFile().ifPresent(ClusterKeyFile::makeIfOwn);
     cluster.write(layout);
-    List<ProcessHost> started = cluster.startMissing(layout, JavaCommand.likeThisProcess());
-    new ClusterWatchLoop(cluster, layout).awaitServing(fresh.timeout());
+    List<String> started = cluster.missing(layout, layout.names());
+    ClusterWatchLoop watch = new ClusterWatchLoop(cluster, layout);
+    watch.startInOrder(started, fresh.timeout());
+    watch.awaitServing(fresh.timeout());
     output.print(
         new ClusterReport(cluster, layout).toJson(),
         out -> out.println("cluster in " + cluster.directory() + ": " + started.size() + " of "

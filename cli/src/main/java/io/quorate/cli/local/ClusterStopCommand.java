@@ -36,7 +36,13 @@ final class ClusterStopCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ClusterHost cluster = new ClusterHost(directory.toAbsolutePath().normalize());
-    Optional<ClusterLayout> layout = cluster.layout();
+    DevDirectory dev = new DevDirectory(cluster);
+    if (dev.running().isPresent()) {
+      throw new IllegalArgumentException(
+          "'quorate dev' runs the cluster in " + directory + ": stop it with Ctrl-C or SIGTERM");
+    }
+    // A 'dev' that was killed has left the stores that were added to it.
+    Optional<ClusterLayout> layout = cluster.layout().or(dev::layout);
     if (layout.isEmpty()) {
       throw new IllegalArgumentException("no cluster found in " + directory + ": check --dir");
     }

@@ -1,28 +1,107 @@
 package io.quorate.cli.local;
 
 import io.quorate.auth.ClusterKey;
+import io.quorate.cli.exit.Failure;
+import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
+import io.quorate.client.QuorateClient;
 import io.quorate.embedded.NotServingException;
 import io.quorate.embedded.ReadinessLoop;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Waits until a local cluster is ready, or until one of its processes has died. Blocks the
- * command's thread.
+ * Starts processes of a local cluster, and waits until it is ready or one of them has died. Blocks
+ * the command's thread.
  *
  * @param cluster directory of the cluster
  * @param layout its processes
  */
 public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
   public void awaitServing(Duration timeout) {
-    new ReadinessLoop(
-            layout.pdAddresses(),
-            layout
-                .keyFile()
-                .map(cluster.directory()::resolve)
-                .map(ClusterKey::read)
-                .map(Credentials::system))
-        .awaitStarted(timeout, this::giveUpIfOneDied, this::storeProblem);
+    new ReadinessLoop(layout.pdAddresses(), credentials())
+        .awaitStarted(timeout, () -> requireRunning(layout.names()), this::storeProblem);
+  }
+
+  /**
+   * Starts the processes. A new store starts when the new store before it has joined, so that PD
+   * gives each the number in its name.
+   */
+  void startInOrder(List<String> names, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    List<String> joining = names.stream()
+        .filter(name -> !name.startsWith("pd-") && cluster.process(name).isNew())
+        .toList();
+    // The servers with a placement driver need each other to elect its leader.
+    List<String> ordered = joining.stream()
+        .filter(name -> !layout.servers() || ClusterLayout.numberOf(name) > layout.pds())
+        .toList();
+    JavaCommand java = JavaCommand.likeThisProcess();
+    List<String> atOnce = names.stream().filter(name -> !ordered.contains(name)).toList();
+    atOnce.forEach(name -> cluster.start(layout, name, java));
+    for (String name : ordered) {
+      List<String> before = joining.subList(0, joining.indexOf(name));
+      awaitJoined(before, atOnce, Duration.ofNanos(deadline - System.nanoTime()));
+      cluster.start(layout, name, java);
+    }
+  }
+
+  /**
+   * Waits until PD lists these stores.
+   *
+   * @param needed further processes whose end ends the wait
+   */
+  void awaitJoined(List<String> stores, List<String> needed, Duration timeout) {
+    if (stores.isEmpty()) {
+      return;
+    }
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try (QuorateClient client = open()) {
+      for (String problem; !(problem = notJoined(client, stores)).isEmpty(); ) {
+        requireRunning(needed);
+        requireRunning(stores);
+        if (System.nanoTime() - deadline >= 0) {
+          throw new NotServingException("the cluster is not ready within --timeout: " + problem);
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    }
+  }
+
+  private String notJoined(QuorateClient client, List<String> stores) {
+    try {
+      List<String> listed = client.placement().listStores().join().stream()
+          .map(store -> store.getStore().getClientAddress())
+          .toList();
+      return stores.stream()
+          .filter(name -> !listed.contains(layout.storeAddress(ClusterLayout.numberOf(name))))
+          .findFirst()
+          .map(name -> name + " has not joined")
+          .orElse("");
+    } catch (CompletionException e) {
+      return Failure.of(e).message();
+    }
+  }
+
+  /** Opens a client with the rights of the cluster's own processes. */
+  QuorateClient open() {
+    ClientConfig anonymous = ClientConfig.of(layout.pdAddresses())
+        .withTimeouts(REQUEST_TIMEOUT, REQUEST_TIMEOUT.dividedBy(2));
+    return QuorateClient.open(credentials().map(anonymous::withCredentials).orElse(anonymous));
+  }
+
+  private Optional<Credentials> credentials() {
+    return layout
+        .keyFile()
+        .map(cluster.directory()::resolve)
+        .map(ClusterKey::read)
+        .map(Credentials::system);
   }
 
   private String storeProblem() {
@@ -35,8 +114,9 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
     return "";
   }
 
-  private void giveUpIfOneDied() {
-    for (String name : layout.names()) {
+  /** Fails with the last line of its log if one of the processes is not running. */
+  void requireRunning(List<String> names) {
+    for (String name : names) {
       ProcessHost process = cluster.process(name);
       if (process.running().isEmpty()) {
         throw new NotServingException(

@@ -7,10 +7,14 @@ import io.quorate.cli.server.ProcessMemory;
 import io.quorate.cli.server.ProcessMeters;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.PortPlan;
+import io.quorate.file.Directories;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.RequestMemory;
 import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.store.StoreConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -27,7 +31,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Runs a complete cluster in this process until Ctrl-C: placement drivers and stores on loopback ports.",
-      "Prints all addresses, and a line with 'ready' when the cluster is ready."
+      "Prints all addresses, and a line with 'ready' when the cluster is ready. 'cluster add' adds stores."
     })
 public final class DevCommand implements Callable<Integer> {
   /** Behind the ports of the first store and placement driver, which use up to four. */
@@ -83,7 +87,13 @@ public final class DevCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int shares = Math.max(1, stores); // the builder refuses a number below 1
+    EmbeddedCluster.Builder builder = EmbeddedCluster.builder().stores(stores).pds(pds);
+    if (dataDir != null) {
+      // Stores that were added at an earlier run hold replicas. Now they run in this process.
+      stores = Math.max(
+          stores, directory(dataDir).layout().map(ClusterLayout::stores).orElse(0));
+    }
+    int shares = stores;
     MemoryBudget budget =
         MemoryBudget.ofLocalCluster(memory.total(MemoryBudget.Role.LOCAL_CLUSTER), shares);
     RaftDatabaseConfig database = ProcessMemory.database(budget, shares)
@@ -92,9 +102,8 @@ public final class DevCommand implements Callable<Integer> {
     long cacheBytes = MemoryBudget.newestVersionBytes(heap) / shares;
     long requestBytes =
         Math.max(RequestMemory.LEAST_BYTES, MemoryBudget.requestBytes(heap) / shares);
-    EmbeddedCluster.Builder builder = EmbeddedCluster.builder()
+    builder
         .stores(stores)
-        .pds(pds)
         .ports(port == 0 ? PortPlan.anyFree() : new PortPlan(port))
         .splitKeys(fresh.initialRegions().keys())
         .replicas(fresh.initialRegions().replicas())
@@ -106,35 +115,84 @@ public final class DevCommand implements Callable<Integer> {
             .withDatabase(database))
         .configurePds(config -> config.withHistory(fresh.retention().limits()))
         .readyTimeout(fresh.timeout());
-    if (dataDir != null) {
-      builder.dataDir(dataDir.toAbsolutePath().normalize());
-    }
-    builder.clusterKey(fresh.key().key().orElseGet(this::ownKey));
-    return new ProcessLoop(spec.commandLine())
-        .run("cluster", () -> start(builder), running -> listing(running.cluster(), running));
+    fresh.key().key().ifPresent(builder::clusterKey);
+    return new ProcessLoop(spec.commandLine()).run("cluster", () -> start(builder), this::listing);
   }
 
-  private DevConsole start(EmbeddedCluster.Builder builder) {
+  private static DevDirectory directory(Path path) {
+    return new DevDirectory(new ClusterHost(path.toAbsolutePath().normalize()));
+  }
+
+  private DevCluster start(EmbeddedCluster.Builder builder) {
     spec.commandLine()
         .getErr()
         .printf(
             "quorate: starting %d store%s and %d placement driver%s; QUORATE_LOG=INFO shows their log%n",
             stores, stores == 1 ? "" : "s", pds, pds == 1 ? "" : "s");
-    EmbeddedCluster cluster = builder.start();
-    return console
-        ? DevConsole.start(cluster, port == 0 ? 0 : port + CONSOLE_PORT)
-        : new DevConsole(cluster, Optional.empty());
+    DevDirectory files = directory(dataDir == null ? temporaryDirectory() : dataDir);
+    Path path = files.cluster().directory();
+    Runnable cleanUp = dataDir == null ? () -> Directories.delete(path) : () -> {};
+    try {
+      if (files.isAbandoned()) {
+        files.release();
+      }
+      if (fresh.key().file().isEmpty()) {
+        // Without a key, authentication could not be enabled.
+        builder.clusterKey(ClusterKey.read(ClusterKeyFile.makeIfOwn(keyFile(path))));
+      }
+      ClusterLayout layout = new ClusterLayout(
+          stores,
+          pds,
+          port,
+          stores,
+          fresh.shape(),
+          ClusterLayout.keySettings(keyFile(path)),
+          /* servers= */ false);
+      EmbeddedCluster cluster = builder.dataDir(path).start();
+      files.claim(layout);
+      return new DevCluster(
+          console
+              ? DevConsole.start(cluster, port == 0 ? 0 : port + CONSOLE_PORT)
+              : new DevConsole(cluster, Optional.empty()),
+          files,
+          cleanUp);
+    } catch (RuntimeException e) {
+      cleanUp.run();
+      throw e;
+    }
   }
 
-  /** Returns the cluster's own key, without which authentication could not be enabled. */
-  private ClusterKey ownKey() {
-    return dataDir == null
-        ? ClusterKey.random()
-        : ClusterKey.read(ClusterKeyFile.makeIfOwn(
-            ClusterKeyFile.path(dataDir.toAbsolutePath().normalize())));
+  /** What this command runs. The added stores stop first, while PD still responds. */
+  private record DevCluster(DevConsole page, DevDirectory files, Runnable cleanUp)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      try (page) {
+        files.release();
+      }
+      cleanUp.run();
+    }
   }
 
-  private String listing(EmbeddedCluster cluster, DevConsole page) {
+  private static Path temporaryDirectory() {
+    try {
+      return Files.createTempDirectory("quorate-");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path keyFile(Path directory) {
+    return fresh
+        .key()
+        .file()
+        .map(file -> file.toAbsolutePath().normalize())
+        .orElse(ClusterKeyFile.path(directory));
+  }
+
+  private String listing(DevCluster running) {
+    EmbeddedCluster cluster = running.page().cluster();
+    Path directory = running.files().cluster().directory();
     StringBuilder text = new StringBuilder();
     for (int pd = 1; pd <= pds; pd++) {
       text.append("pd ")
@@ -153,9 +211,10 @@ public final class DevCommand implements Callable<Integer> {
           .append('\n');
     }
     return text
-        + page.listing()
-        + "data     "
-        + (dataDir == null ? "temporary" : dataDir.toAbsolutePath().normalize()) + "\n"
+        + running.page().listing()
+        + "data     " + (dataDir == null ? "temporary, in " : "") + directory + "\n"
+        + "key      " + keyFile(directory) + "\n"
+        + (port == 0 ? "" : "grow     quorate cluster add --dir " + directory + "\n")
         + "clients: --pd " + cluster.pdAddresses();
   }
 }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -42,6 +43,17 @@ public record ProcessHost(Path directory, String name) {
     return directory.resolve(name);
   }
 
+  /** Returns whether its data directory has no files of an earlier start. */
+  boolean isNew() {
+    try (Stream<Path> files = Files.list(dataDirectory())) {
+      return files.allMatch(file -> file.endsWith("lost+found"));
+    } catch (NoSuchFileException e) {
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /**
    * Returns the running process from the pid file. Checks that it is this process, not another one
    * that reuses the pid.
@@ -72,7 +84,7 @@ public record ProcessHost(Path directory, String name) {
    * Returns the arguments of a process. The JDK truncates long command lines, so they are read from
    * /proc. One read is necessary: between two reads the process may be replaced.
    */
-  private static List<String> arguments(ProcessHandle process) {
+  static List<String> arguments(ProcessHandle process) {
     Path commandLine = Path.of("/proc", Long.toString(process.pid()), "cmdline");
     try {
       if (Files.exists(commandLine)) {

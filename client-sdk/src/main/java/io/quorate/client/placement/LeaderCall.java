@@ -125,6 +125,11 @@ final class LeaderCall<Q, A> {
                   PlacementError.Code.INVALID, denied.get().text()));
               return;
             }
+            if (lacksClusterKey(status)) {
+              fail(new PlacementException(
+                  PlacementError.Code.INVALID, String.valueOf(status.getDescription())));
+              return;
+            }
             outcomeUnknown = true;
             finder.failed(leader);
             // An attempt that was cut short by the deadline says less about the cause than the
@@ -143,6 +148,12 @@ final class LeaderCall<Q, A> {
             evaluate(leader, response);
           }
         }));
+  }
+
+  /** Returns whether PD refused this process for its cluster key, which no retry changes. */
+  private static boolean lacksClusterKey(Status status) {
+    return status.getCode() == Status.Code.UNAUTHENTICATED
+        && String.valueOf(status.getDescription()).contains("--cluster-key");
   }
 
   private void evaluate(Endpoint leader, A response) {

@@ -147,6 +147,15 @@ public final class ClusterView {
     return with(schedulingPlan.stores(), new Busy(running, busy.resting()));
   }
 
+  /** Returns the view without store limits and retry pauses, which only delay operators. */
+  public ClusterView withoutLimits() {
+    return with(
+        Arrays.stream(stores)
+            .map(store -> store.with(StoreView.Quota.FREE, store.tally()))
+            .toArray(StoreView[]::new),
+        new Busy(busy.running(), Map.of()));
+  }
+
   private ClusterView with(StoreView[] changed, Busy nowBusy) {
     return new ClusterView(
         changed,

@@ -259,6 +259,14 @@ public final class ScheduleHost implements PlacementCommandSource {
             scheduleConfig.preferredZones().resolved(group.image().namespaces().table())));
   }
 
+  /** Returns whether the schedulers would plan an operator if no limit held it back. */
+  boolean hasMoreToDo() {
+    return view()
+        .filter(view -> !Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow())
+            .isEmpty())
+        .isPresent();
+  }
+
   /**
    * Returns whether enough heartbeats have arrived. Otherwise a new leader would treat unreported
    * replicas as lost and their stores as empty.

@@ -45,7 +45,10 @@ final class SchedulerRequests {
   }
 
   void list(ListSchedulersRequest request, StreamObserver<SchedulersResponse> out) {
-    AdminService.respond(out, schedulers(check.apply(request.getEnvelope())));
+    Optional<PlacementError> refusal = check.apply(request.getEnvelope());
+    // Before the running operators are counted, so that one that starts in between is not missed.
+    boolean more = refusal.isEmpty() && schedules.hasMoreToDo();
+    AdminService.respond(out, schedulers(refusal).toBuilder().setMoreToDo(more).build());
   }
 
   void pause(PauseSchedulerRequest request, StreamObserver<SchedulersResponse> out) {

@@ -1,0 +1,121 @@
+package io.quorate.cli.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.Launcher;
+import io.quorate.cli.Quorate;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.testing.FreeBase;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Adds stores to local clusters. */
+class GrowthIT {
+  private final int port = FreeBase.port(60);
+
+  @TempDir
+  Path directory;
+
+  private record Result(int exitCode, String text) {}
+
+  private static Result quorate(String line) {
+    StringWriter text = new StringWriter();
+    PrintWriter writer = new PrintWriter(text, true);
+    return new Result(Quorate.execute(writer, writer, line.split(" ", -1)), text.toString());
+  }
+
+  private static String succeeds(String line) {
+    Result result = quorate(line);
+    assertThat(result.exitCode).as(result.text).isZero();
+    return result.text;
+  }
+
+  private Path cluster() {
+    return directory.resolve("demo");
+  }
+
+  @AfterEach
+  void stopWhatIsLeft() {
+    quorate("cluster stop --dir " + cluster());
+  }
+
+  @Test
+  void theTutorialGrowsAndShrinksTheClusterOfDev() throws IOException, InterruptedException {
+    String start = """
+        $0 --port %d --no-console --timeout 3m > dev.log 2>&1 &
+        dev=\\$!
+        until grep -q 'ready\\$' dev.log; do kill -0 \\$dev; sleep 0.2; done
+        """.formatted(port);
+    String end = """
+        added=$(cat demo/store-*.pid)
+        kill $dev
+        wait $dev || true
+        for pid in $added; do
+          if grep -qs quorate /proc/$pid/cmdline; then exit 1; fi
+        done
+        trap - EXIT
+        """;
+    ManualPage.run(
+        environment()
+            + ManualPage.commands("scaling.md")
+                .replaceFirst("quorate dev .*", start)
+                .replace(" 20000", " 200")
+                .replace("--stores 3", "--stores 3 --timeout 3m")
+            + end,
+        directory);
+    String output = Files.readString(directory.resolve("output"));
+    assertThat(output).contains("\nbalanced\n", "\nstore 6 is RETIRED\n");
+    for (int store = 1; store <= 6; store++) {
+      assertThat(output).containsPattern(row(store) + " +\\S+ +[5-7] ");
+    }
+  }
+
+  /** Selects the launcher, since only that finds the benchmarks. */
+  private String environment() {
+    StringBuilder lines = new StringBuilder();
+    Launcher.quickStart()
+        .forEach((name, value) -> lines.append("export " + name + "='" + value + "'\n"));
+    return lines + """
+        export PATH='%s':$PATH QUORATE_PD=127.0.0.1:%d
+        export QUORATE_JAVA_OPTS="${QUORATE_JAVA_OPTS:-} -Dquorate.process.attached=true"
+        """.formatted(Path.of("..").toAbsolutePath().normalize(), port + 2);
+  }
+
+  /** The start of a store's line in {@code store list}. */
+  private String row(int store) {
+    return "(?m)^" + store + " +UP +127.0.0.1:" + (port + 10 * (store - 1));
+  }
+
+  @Test
+  void aClusterOfProcessesGrowsAndRefusesAStoreWithoutItsKeyAtOnce() throws IOException {
+    String options = " --dir " + cluster() + " --timeout 3m";
+    String pd = " --pd 127.0.0.1:" + (port + 2);
+    assertThat(quorate("cluster add" + options).text).contains("no running cluster found");
+    succeeds("cluster start --stores 2 --replicas 1 --split-even 6 --base-port " + port + options);
+    assertThat(succeeds("cluster add --json" + options))
+        .contains("\"added\":[\"store-3\"]", "\"balanced\":true");
+    String stores = succeeds("store list" + pd);
+    for (int store = 1; store <= 3; store++) {
+      assertThat(stores).containsPattern(row(store) + " +\\S+ +[1-3] ");
+    }
+
+    Path other = Files.writeString(directory.resolve("other-key"), "7".repeat(64));
+    for (String key : new String[] {"", " --cluster-key " + other}) {
+      Result refused =
+          quorate("store run --listen 127.0.0.1:0 --peer-listen 127.0.0.1:0 --data-dir "
+              + directory.resolve("stranger") + pd + key);
+      assertThat(refused.exitCode).isEqualTo(ExitCode.NOT_STARTED);
+      assertThat(refused.text).contains("rejected this store", "--cluster-key");
+    }
+
+    succeeds("cluster stop --dir " + cluster());
+    assertThat(quorate("cluster add" + options).text).contains("start it first");
+    assertThat(cluster().resolve("store-4.properties")).doesNotExist();
+  }
+}
