@@ -24,8 +24,12 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeyRange;
+import io.quorate.model.StoreId;
 import io.quorate.placement.load.LoadLimits;
 import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.ChangeStoreRequest;
+import io.quorate.proto.ShowLoadRequest;
+import io.quorate.proto.ShowLoadResponse;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.AuthRoleAddRequest;
 import io.quorate.proto.etcd.AuthRoleGrantPermissionRequest;
@@ -38,6 +42,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -127,6 +132,10 @@ class ConsolePageIT {
       assertThat(page.locator("main h1")).hasText("3 stores up, 5 regions with a leader.");
       assertThat(page.locator(".health")).hasText("Healthy");
       assertThat(page.locator("main table").first().locator("tbody tr")).hasCount(3);
+      assertThat(page.locator(".capacity"))
+          .containsText(Pattern.compile("Capacity .+ on 3 stores"));
+      assertThat(page.locator(".per-store figure").first().locator("path.line")).hasCount(3);
+      assertThat(page.locator(".per-store path.mark")).hasCount(0);
       page.keyboard().press("3");
       assertThat(page.locator("main h1")).hasText("Regions");
     }
@@ -432,5 +441,45 @@ class ConsolePageIT {
       assertThat(button(page, "Merge …")).isEnabled();
       assertThat(page.locator(".reasons li").first()).containsText(Pattern.compile("\\w"));
     }
+  }
+
+  @Test
+  @Order(10)
+  void overviewMarksWhereAStoreJoinedAndLeft() {
+    try (EmbeddedCluster growing = EmbeddedCluster.builder()
+            .stores(1)
+            .replicas(1)
+            .configurePds(
+                config -> config.withLoad(LoadLimits.defaults().withSlice(Duration.ofMillis(200))))
+            .start();
+        ConsoleNode own = ConsoleNode.start(ConsoleConfig.local(
+            new HostPort("127.0.0.1", 0), ClientConfig.of(growing.pdAddresses())))) {
+      awaitRecorded(growing, 1);
+      growing.startStore(2);
+      awaitRecorded(growing, 2);
+      growing
+          .client()
+          .placement()
+          .admin()
+          .changeStore(new StoreId(2), ChangeStoreRequest.Change.DRAIN)
+          .join();
+      awaitRecorded(growing, 1);
+      try (Page page = chromium.open(own.url() + "#/overview")) {
+        assertThat(page.locator(".per-store > p"))
+            .containsText(Pattern.compile("store 2 joined.*store 2 left"));
+        assertThat(page.locator(".per-store figure").first().locator("path.mark"))
+            .hasCount(2);
+      }
+    }
+  }
+
+  private static void awaitRecorded(EmbeddedCluster of, int stores) {
+    ShowLoadRequest recent =
+        ShowLoadRequest.newBuilder().setAgeMs(60_000).setStores(true).build();
+    Awaitility.await().atMost(Duration.ofMillis(TIMEOUT_MILLIS)).until(() -> {
+      ShowLoadResponse load = of.client().placement().showLoad(recent).join();
+      return load.getColumnsCount() > 0
+          && load.getColumns(load.getColumnsCount() - 1).getStoresCount() == stores;
+    });
   }
 }

@@ -63,7 +63,11 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
     }
     long deadline = System.nanoTime() + timeout.toNanos();
     try (QuorateClient client = open()) {
-      for (String problem; !(problem = notJoined(client, stores)).isEmpty(); ) {
+      while (true) {
+        String problem = notJoined(client, stores);
+        if (problem.isEmpty()) {
+          return;
+        }
         requireRunning(needed);
         requireRunning(stores);
         if (System.nanoTime() - deadline >= 0) {

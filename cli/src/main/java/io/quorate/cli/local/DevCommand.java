@@ -145,7 +145,7 @@ public final class DevCommand implements Callable<Integer> {
           pds,
           port,
           stores,
-          fresh.shape(),
+          fresh.initialRegions(),
           ClusterLayout.keySettings(keyFile(path)),
           /* servers= */ false);
       EmbeddedCluster cluster = builder.dataDir(path).start();

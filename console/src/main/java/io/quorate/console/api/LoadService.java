@@ -11,6 +11,7 @@ import io.quorate.proto.LoadRow;
 import io.quorate.proto.LoadTotal;
 import io.quorate.proto.ShowLoadRequest;
 import io.quorate.proto.ShowLoadResponse;
+import io.quorate.proto.StoreLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ final class LoadService {
         .setAgeMs(request.number("age_ms", HOUR_MS))
         .setUntilAgeMs(request.number("until_age_ms", 0))
         .setMaxRows((int) Math.min(Integer.MAX_VALUE, request.number("rows", ROWS)))
+        .setStores(request.number("stores", 0) != 0)
         .setMetric(metric(request.text("metric").orElse("read_keys")))
         .setRange(KeyRange.newBuilder()
             .setStart(request.bytes("start").orElse(Bytes.EMPTY).toByteString())
@@ -86,6 +88,18 @@ final class LoadService {
     json.put("duration_ms", column.getDurationMs());
     json.put("total", sums);
     json.put("loads", column.getLoadsList().stream().map(LoadService::rounded).toList());
+    if (column.getStoresCount() > 0) {
+      json.put("stores", column.getStoresList().stream().map(LoadService::store).toList());
+    }
+    return json;
+  }
+
+  private static Map<String, Object> store(StoreLoad store) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("store", store.getStoreId());
+    json.put("data_bytes", store.getDataBytes());
+    json.put("read_keys", rounded(store.getReadKeys()));
+    json.put("written_keys", rounded(store.getWrittenKeys()));
     return json;
   }
 

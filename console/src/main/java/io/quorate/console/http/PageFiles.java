@@ -40,6 +40,7 @@ public final class PageFiles {
       "regions.js",
       "requests.js",
       "store.js",
+      "stores.js",
       "table.js",
       "value.js");
 

@@ -17,6 +17,7 @@ public final class StoreJson {
     json.put("labels", status.getStore().getLabelsMap());
     json.put("regions", status.getStats().getRegionCount());
     json.put("leaders", status.getStats().getLeaderCount());
+    json.put("capacity_bytes", status.getStats().getCapacityBytes());
     json.put("used_bytes", status.getStats().getUsedBytes());
     json.put("available_bytes", status.getStats().getAvailableBytes());
     json.put("reserve_bytes", status.getStats().getReserveBytes());

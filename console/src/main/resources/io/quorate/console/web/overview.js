@@ -6,6 +6,7 @@ import { commandLine } from './dialog.js';
 import { el, fill } from './dom.js';
 import { SPANS, amount, axisStart, count, duration, size, state } from './format.js';
 import { operations, slowRequests, storeLink } from './requests.js';
+import { capacity, history } from './stores.js';
 import { table } from './table.js';
 
 const CHARTS = [
@@ -83,11 +84,13 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const strip = el('section.strip', { 'aria-label': 'Traffic' }, charts.map(chart => chart.element));
   const span = el('select', { 'aria-label': 'Time', onchange: () => traffic.now() }, Object.keys(SPANS).map(name => el('option', {}, name)));
   const stores = el('div.wide');
+  const disks = el('p.dim.capacity');
+  const past = el('div.per-store');
   const requests = el('div.wide.requests');
   const slow = el('div.wide');
   const moves = el('div.wide');
   main.append(summary, facts, warnings, el('div.bar.traffic', {}, el('h2', {}, 'Traffic'), span), strip,
-    el('section', {}, el('h2', {}, 'Stores'), stores),
+    el('section', {}, el('h2', {}, 'Stores'), disks, past, stores),
     el('section', {}, el('h2', {}, 'Requests in the last minute', el('span.dim', {}, ' · percentiles of the slowest store')), requests),
     el('section', {}, el('h2', {}, 'Slow requests'), slow),
     el('section', {}, el('h2', {}, 'Operators'), moves));
@@ -103,6 +106,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
       ` · ${answer.pds.length === 1 ? 'placement driver' : `${answer.pds.length} placement drivers, leader`} at `,
       leader ? leader.address : 'unknown', ` · cluster ${answer.cluster}`);
     fill(stores, table(STORES, answer.stores, 'No store has joined yet.'));
+    fill(disks, capacity(answer.stores));
     fill(requests, operations(answer.stores));
     fill(slow, slowRequests(answer.stores));
     await operators(moves, { ended: 15 }, signal);
@@ -115,11 +119,12 @@ export function open(main, at, { drawHealth, failed, recovered }) {
     const from = axisStart(loads[0]?.time, now - SPANS[span.value], now);
     const shown = loads.filter(({ time }) => time >= from);
     charts.forEach(chart => chart.show(shown.map(({ time, total }) => [time, chart.of(total)]), from, now, now - CURRENT_MILLIS));
+    fill(past, history(shown, from, now));
   }
 
   const traffic = poll(async signal => {
-    const { columns } = await get('/load', { rows: 0, age_ms: SPANS[span.value] }, signal);
-    loads = columns.map(({ age_ms: age, total }) => ({ time: Date.now() - age, total }));
+    const { columns } = await get('/load', { rows: 0, stores: 1, age_ms: SPANS[span.value] }, signal);
+    loads = columns.map(({ age_ms: age, total, stores: each }) => ({ time: Date.now() - age, total, stores: each }));
     drawTraffic();
   }, 10000, drawTraffic); // The other readings report what is wrong; an older placement driver has no history.
   return {

@@ -30,20 +30,35 @@ public final class LoadRecorder {
     this.limits = limits;
   }
 
+  /** Records a slice without stores. */
+  public void add(long fromNanos, long toNanos, List<RegionInfo> regions, double commitMillis) {
+    add(fromNanos, toNanos, regions, commitMillis, List.of());
+  }
+
   /**
    * Records a slice.
    *
    * @param regions all regions in the order of their keys, with the load that they reported last
    * @param commitMillis mean time of a commit; 0 if there was none
+   * @param stores ids of the stores that are not retired
    */
-  public void add(long fromNanos, long toNanos, List<RegionInfo> regions, double commitMillis) {
+  public void add(
+      long fromNanos,
+      long toNanos,
+      List<RegionInfo> regions,
+      double commitMillis,
+      List<Long> stores) {
     if (regions.isEmpty() || toNanos <= fromNanos) {
       return;
     }
     List<LoadRow> rows = new ArrayList<>(regions.size());
     regions.forEach(region -> rows.add(LoadRow.of(region)));
-    recent.add(
-        new LoadSlice(fromNanos, toNanos, LoadRows.shrink(rows, limits.rows()), commitMillis));
+    recent.add(new LoadSlice(
+        fromNanos,
+        toNanos,
+        LoadRows.shrink(rows, limits.rows()),
+        commitMillis,
+        StoreSample.of(stores, regions)));
     if (recent.size() >= limits.recent() + limits.merged()) {
       List<LoadSlice> oldest = new ArrayList<>(limits.merged());
       for (int i = 0; i < limits.merged(); i++) {
@@ -82,6 +97,9 @@ public final class LoadRecorder {
         for (float load : loads.get(i)) {
           column.addLoads(load);
         }
+      }
+      if (request.getStores()) {
+        slice.stores().forEach(store -> column.addStores(store.toWire()));
       }
       response.addColumns(column);
     }

@@ -12,10 +12,17 @@ import java.util.List;
  * @param toNanos when it ended
  * @param rows sorted by key, without gaps; not empty
  * @param commitMillis mean time of a commit; 0 if there was none
+ * @param stores ordered by id
  */
-record LoadSlice(long fromNanos, long toNanos, List<LoadRow> rows, double commitMillis) {
+record LoadSlice(
+    long fromNanos,
+    long toNanos,
+    List<LoadRow> rows,
+    double commitMillis,
+    List<StoreSample> stores) {
   LoadSlice {
     rows = List.copyOf(rows);
+    stores = List.copyOf(stores);
   }
 
   /** The mean of slices that follow each other, the oldest first. */
@@ -33,7 +40,12 @@ record LoadSlice(long fromNanos, long toNanos, List<LoadRow> rows, double commit
           .toList());
       commits += slice.commitMillis * share;
     }
-    return new LoadSlice(from, to, LoadRows.shrink(LoadRows.sum(aligned), rowsMax), commits);
+    return new LoadSlice(
+        from,
+        to,
+        LoadRows.shrink(LoadRows.sum(aligned), rowsMax),
+        commits,
+        StoreSample.merge(slices));
   }
 
   long nanos() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -175,5 +176,29 @@ class LoadRecorderTest {
       assertThat(sum(column)).isCloseTo(mean, within(mean * 1e-3 + 1e-3));
       end -= length;
     }
+  }
+
+  @Test
+  void storesKeepTheirLastDataAndTheirMeanLoadWhenSlicesAreMerged() {
+    LoadRecorder recorder = new LoadRecorder(LIMITS);
+    List<Peer> peers = List.of(Peer.voter(1, 11), Peer.voter(2, 12));
+    for (int i = 0; i < 7; i++) {
+      RegionInfo region = new RegionInfo(
+          new RegionDescriptor(new RegionId(1), KeyRange.ALL, new RegionEpoch(1, 1), peers),
+          Optional.of(peers.get(0)),
+          1,
+          1_000L * (i + 1),
+          0,
+          RegionHealth.FINE,
+          new RegionLoad(0, 0, 1, 30.0 * i, 9));
+      recorder.add(i * SECOND, (i + 1) * SECOND, List.of(region), 0, List.of(3L, 2L, 1L));
+    }
+    ShowLoadRequest request =
+        ShowLoadRequest.newBuilder().setAgeMs(60_000).setStores(true).build();
+    assertThat(recorder.show(request, 7 * SECOND).getColumns(0).getStoresList())
+        .map(store -> store.getStoreId() + ": " + store.getDataBytes() + " "
+            + Math.round(store.getReadKeys()) + " " + Math.round(store.getWrittenKeys()))
+        .containsExactly("1: 3000 9 30", "2: 3000 0 30", "3: 0 0 0");
+    assertThat(show(recorder, 7 * SECOND, 0).getColumns(0).getStoresList()).isEmpty();
   }
 }

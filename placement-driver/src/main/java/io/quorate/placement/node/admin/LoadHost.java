@@ -9,6 +9,8 @@ import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.proto.ShowLoadRequest;
 import io.quorate.proto.ShowLoadResponse;
+import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -42,14 +44,19 @@ public final class LoadHost {
       return;
     }
     Optional<List<RegionInfo>> regions = registry.read(HeartbeatTracker::regions);
-    if (regions.isEmpty()) {
+    Optional<List<StoreStatus>> stores = registry.stores();
+    if (regions.isEmpty() || stores.isEmpty()) {
       started = false;
       return;
     }
-    double commitMillis = commits.next(registry.stores().orElse(List.of()));
+    double commitMillis = commits.next(stores.get());
     // A slice that lasted much longer is a time in which another member led.
     if (started && now - startedNanos < 2 * sliceNanos) {
-      recorder.add(startedNanos, now, regions.get(), commitMillis);
+      List<Long> members = stores.get().stream()
+          .filter(store -> store.getStore().getState() != StoreState.RETIRED)
+          .map(store -> store.getStore().getStoreId())
+          .toList();
+      recorder.add(startedNanos, now, regions.get(), commitMillis, members);
     }
     startedNanos = now;
     started = true;
