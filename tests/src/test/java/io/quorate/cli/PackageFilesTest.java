@@ -23,7 +23,7 @@ class PackageFilesTest {
   private static final String UPDATE = "quorate.update.docs";
 
   private static final String UPDATE_COMMAND =
-      "mvn -pl cli -am test -Dtest=PackageFilesTest -Dsurefire.failIfNoSpecifiedTests=false -D"
+      "mvn -pl tests -am test -Dtest=PackageFilesTest -Dsurefire.failIfNoSpecifiedTests=false -D"
           + UPDATE + "=true";
 
   @TempDir

@@ -31,7 +31,7 @@ class ReleasedFeaturesIT {
   Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"741beee4", "9bba3394"})
+  @ValueSource(strings = {"741beee4", "9bba3394", "f89d241d"})
   void theDirectoryOfAKilledClusterOpensAndItsKeysExpire(String commit) throws IOException {
     Path release = ReleasedFiles.ROOT.resolve(commit);
     ReleasedFiles.unpack(release.resolve("cluster.zip"), directory);
@@ -47,7 +47,14 @@ class ReleasedFeaturesIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"741beee4/backup", "741beee4/snapshot", "9bba3394/backup", "9bba3394/snapshot"})
+      strings = {
+        "741beee4/backup",
+        "741beee4/snapshot",
+        "9bba3394/backup",
+        "9bba3394/snapshot",
+        "f89d241d/backup",
+        "f89d241d/snapshot"
+      })
   void aCopyIsRestoredWhole(String name) throws IOException {
     Path copy = ReleasedFiles.ROOT.resolve(name);
     try (EmbeddedCluster cluster = builder().start()) {
