@@ -26,8 +26,8 @@ final class CallerTrust extends X509ExtendedTrustManager {
   CallerTrust(ListenerTls tls) {
     clients = tls.demanding() ? tls.trustManager() : Optional.empty();
     peers = tls.alsoTrusted()
-        .map(file -> SslContexts.trustManager(
-            Optional.of(file), Optional.empty(), tls.peers().policy()));
+        .map(file ->
+            new RenewedTrust(Optional.of(file), Optional.empty(), tls.peers().policy()));
   }
 
   /** Returns why the caller is no client; empty if it is one. */

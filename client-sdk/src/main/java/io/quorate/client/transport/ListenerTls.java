@@ -118,7 +118,7 @@ public record ListenerTls(
    */
   public Optional<X509ExtendedTrustManager> trustManager() {
     return trusted.isPresent() || demanding
-        ? Optional.of(SslContexts.trustManager(trusted, Optional.empty(), policy))
+        ? Optional.of(new RenewedTrust(trusted, Optional.empty(), policy))
         : Optional.empty();
   }
 
@@ -132,10 +132,10 @@ public record ListenerTls(
     if (trusted.isEmpty() || alsoTrusted.isEmpty()) {
       return false;
     }
-    List<X509Certificate> ofPeers =
-        RenewedTrust.of(alsoTrusted, Optional.empty()).authorities();
-    return RenewedTrust.of(trusted, Optional.empty()).authorities().stream()
-        .anyMatch(client -> ofPeers.stream().anyMatch(peer -> isRelated(client, peer)));
+    List<X509Certificate> ofPeers = new RenewedTrust(alsoTrusted, Optional.empty()).authorities();
+    return new RenewedTrust(trusted, Optional.empty())
+        .authorities().stream()
+            .anyMatch(client -> ofPeers.stream().anyMatch(peer -> isRelated(client, peer)));
   }
 
   /** A renewed authority keeps its key, and a client may send an intermediate one in its chain. */

@@ -15,7 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -29,43 +28,46 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class RenewedTrust extends X509ExtendedTrustManager {
   private final Optional<Path> file;
   private final Optional<Path> alsoTrusted;
-  private final AdvancedTlsX509TrustManager current =
-      AdvancedTlsX509TrustManager.newBuilder().build();
-  private final AdvancedTlsX509TrustManager withoutName = AdvancedTlsX509TrustManager.newBuilder()
-      .setVerification(AdvancedTlsX509TrustManager.Verification.CERTIFICATE_ONLY_VERIFICATION)
-      .build();
+  private final AdvancedTlsX509TrustManager current;
+  private final AdvancedTlsX509TrustManager withoutName;
   private final RenewedFiles renewed;
+  private final Optional<CertificateRestrictions> restrictions;
   private volatile List<X509Certificate> trusted = List.of();
-
-  /**
-   * Reads the file.
-   *
-   * @param file absent: the authorities of the JVM
-   * @param alsoTrusted file whose authorities count, too, if the first file contains none of them
-   * @param nanos monotonic clock
-   */
-  RenewedTrust(Optional<Path> file, Optional<Path> alsoTrusted, LongSupplier nanos)
-      throws IOException, GeneralSecurityException {
-    this.file = file;
-    this.alsoTrusted = alsoTrusted;
-    this.renewed = new RenewedFiles(
-        Stream.concat(file.stream(), alsoTrusted.stream()).toList(), nanos, this::read);
-  }
 
   /**
    * Reads the files.
    *
+   * @param file absent: the authorities of the JVM
+   * @param alsoTrusted file whose authorities count, too, if the first file contains none of them
+   * @param policy may refuse certificates of these authorities
    * @throws IllegalArgumentException if a file cannot be read or used
    */
-  static RenewedTrust of(Optional<Path> file, Optional<Path> alsoTrusted) {
+  RenewedTrust(Optional<Path> file, Optional<Path> alsoTrusted, TlsPolicy policy) {
+    this.file = file;
+    this.alsoTrusted = alsoTrusted;
     try {
-      return new RenewedTrust(file, alsoTrusted, System::nanoTime);
+      this.current = AdvancedTlsX509TrustManager.newBuilder().build();
+      this.withoutName = AdvancedTlsX509TrustManager.newBuilder()
+          .setVerification(AdvancedTlsX509TrustManager.Verification.CERTIFICATE_ONLY_VERIFICATION)
+          .build();
+      this.renewed = new RenewedFiles(
+          Stream.concat(file.stream(), alsoTrusted.stream()).toList(),
+          System::nanoTime,
+          this::read);
     } catch (IOException unreadable) {
       throw TlsConfig.unreadable(unreadable);
     } catch (GeneralSecurityException | RuntimeException unusable) {
       throw TlsConfig.unusable(
           file.map(path -> "authorities " + path).orElse("the JVM's authorities"), unusable);
     }
+    this.restrictions = policy.restrictsCertificates()
+        ? Optional.of(new CertificateRestrictions(policy))
+        : Optional.empty();
+  }
+
+  /** Same, without restrictions. */
+  RenewedTrust(Optional<Path> file, Optional<Path> alsoTrusted) {
+    this(file, alsoTrusted, TlsPolicy.defaults());
   }
 
   private static List<X509Certificate> authoritiesOfJvm() throws GeneralSecurityException {
@@ -95,6 +97,9 @@ final class RenewedTrust extends X509ExtendedTrustManager {
 
   private void verify(X509Certificate[] chain, Purpose purpose) throws CertificateException {
     CertificateChains.verify(List.of(chain), trusted, purpose, Instant.now());
+    if (restrictions.isPresent()) {
+      restrictions.get().requireAllowed(chain);
+    }
   }
 
   @Override

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Configures Netty's TLS. It uses BoringSSL, or the JDK for Ed25519 and P-521 keys, which BoringSSL
@@ -59,7 +58,7 @@ final class SslContexts {
   static SslContext forClient(TlsConfig tls, TlsPolicy policy) throws SSLException {
     SslContextBuilder builder = SslContextBuilder.forClient();
     tls.identity().ifPresent(own -> builder.keyManager(own.keyManager()));
-    builder.trustManager(trustManager(tls.trusted(), tls.alsoTrusted(), policy));
+    builder.trustManager(new RenewedTrust(tls.trusted(), tls.alsoTrusted(), policy));
     SslContext context = configure(builder, tls.needsJdkProvider(), policy).build();
     if (policy.restrictsCertificates()) {
       preventResumption(context.sessionContext());
@@ -96,18 +95,5 @@ final class SslContexts {
         .cipherSuites()
         .ifPresent(suites -> configured.ciphers(suites, SupportedCipherSuiteFilter.INSTANCE));
     return configured.protocols(policy.protocols());
-  }
-
-  /**
-   * Returns the trust manager for the other side's certificates.
-   *
-   * @param trusted absent: the JVM's authorities
-   */
-  static X509ExtendedTrustManager trustManager(
-      Optional<Path> trusted, Optional<Path> alsoTrusted, TlsPolicy policy) {
-    X509ExtendedTrustManager authorities = RenewedTrust.of(trusted, alsoTrusted);
-    return policy.restrictsCertificates()
-        ? RestrictedTrust.of(authorities, policy, System::nanoTime)
-        : authorities;
   }
 }

@@ -53,7 +53,7 @@ public record TlsConfig(
    * @throws IllegalArgumentException if the file cannot be read or used
    */
   public static X509ExtendedTrustManager trustManager(Path authorities) {
-    return RenewedTrust.of(Optional.of(authorities), Optional.empty());
+    return new RenewedTrust(Optional.of(authorities), Optional.empty());
   }
 
   /**
@@ -76,7 +76,7 @@ public record TlsConfig(
     // These credentials work with every transport of gRPC.
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
     if (trusted.isPresent()) {
-      builder.trustManager(RenewedTrust.of(trusted, alsoTrusted));
+      builder.trustManager(new RenewedTrust(trusted, alsoTrusted));
     }
     identity.ifPresent(own -> builder.keyManager(own.keyManager()));
     ChannelCredentials credentials = builder.build();

@@ -3,7 +3,6 @@ package io.quorate.client.transport;
 import io.quorate.auth.CertificateNames;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -13,41 +12,29 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trust manager that refuses trusted certificates if they are revoked or have other names than the
- * policy allows. Owned by its credentials. Thread-safe.
+ * Refuses trusted certificates if they are revoked or have other names than the policy allows.
+ * Owned by a {@link RenewedTrust}. Thread-safe.
  */
-final class RestrictedTrust extends X509ExtendedTrustManager {
-  private final X509ExtendedTrustManager authorities;
+final class CertificateRestrictions {
+
   private final TlsPolicy policy;
   private final RenewedFiles renewed;
   private volatile List<X509CRL> revocations = List.of();
   private volatile Set<BigInteger> revokedSerials = Set.of();
 
-  private RestrictedTrust(
-      X509ExtendedTrustManager authorities, TlsPolicy policy, LongSupplier nanos)
-      throws IOException, GeneralSecurityException {
-    this.authorities = authorities;
-    this.policy = policy;
-    this.renewed = new RenewedFiles(policy.revocationFiles(), nanos, this::read);
-  }
-
   /**
    * Reads the revocation lists.
    *
-   * @param nanos monotonic clock
    * @throws IllegalArgumentException if a file cannot be read or used
    */
-  static X509ExtendedTrustManager of(
-      X509ExtendedTrustManager authorities, TlsPolicy policy, LongSupplier nanos) {
+  CertificateRestrictions(TlsPolicy policy) {
+    this.policy = policy;
     try {
-      return new RestrictedTrust(authorities, policy, nanos);
+      this.renewed = new RenewedFiles(policy.revocationFiles(), System::nanoTime, this::read);
     } catch (IOException unreadable) {
       throw TlsConfig.unreadable(unreadable);
     } catch (GeneralSecurityException unusable) {
@@ -74,7 +61,7 @@ final class RestrictedTrust extends X509ExtendedTrustManager {
     return List.copyOf(lists);
   }
 
-  private void requireAllowed(X509Certificate[] chain) throws CertificateException {
+  void requireAllowed(X509Certificate[] chain) throws CertificateException {
     renewed.check();
     for (X509Certificate certificate : chain) {
       if (revokedSerials.contains(certificate.getSerialNumber())
@@ -97,52 +84,5 @@ final class RestrictedTrust extends X509ExtendedTrustManager {
       throw new CertificateException(
           "certificate is for no allowed host name: subject=" + chain[0].getSubjectX500Principal());
     }
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    authorities.checkClientTrusted(chain, authType, engine);
-    requireAllowed(chain);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-      throws CertificateException {
-    authorities.checkServerTrusted(chain, authType, engine);
-    requireAllowed(chain);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    authorities.checkClientTrusted(chain, authType, socket);
-    requireAllowed(chain);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    authorities.checkServerTrusted(chain, authType, socket);
-    requireAllowed(chain);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    authorities.checkClientTrusted(chain, authType);
-    requireAllowed(chain);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    authorities.checkServerTrusted(chain, authType);
-    requireAllowed(chain);
-  }
-
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return authorities.getAcceptedIssuers();
   }
 }
