@@ -8,6 +8,7 @@ import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
+import io.quorate.client.changes.Outage;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
@@ -330,7 +331,7 @@ public final class CachedPrefix implements AutoCloseable {
   private void ended(Throwable reason) {
     boolean reload = reason instanceof RefusedException refused
         ? refused.code() == RefusalCode.COMPACTED
-        : IdempotentRetry.isPassing(reason);
+        : Outage.isTemporary(reason);
     if (reload) {
       IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS).execute(this::load);
     } else {

@@ -5,6 +5,7 @@ import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.TxnOp;
+import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.Session;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
@@ -164,7 +165,7 @@ public final class Held implements AutoCloseable {
         IdempotentRetry.later(client, () -> client.range(KeyRange.single(key))),
         (found, failure) -> {
           if (failure != null) {
-            if (IdempotentRetry.isPassing(failure)) {
+            if (Outage.isTemporary(failure)) {
               checkAgain();
             } else {
               lose(Loss.UNPROVEN);

@@ -2,9 +2,8 @@ package io.quorate.client.recipe;
 
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KvClient;
-import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RefusedException;
-import io.quorate.client.UnavailableException;
+import io.quorate.client.changes.Outage;
 import io.quorate.client.kv.BaseClient;
 import io.quorate.client.lease.LeaseLoss;
 import io.quorate.concurrent.Futures;
@@ -36,15 +35,9 @@ final class IdempotentRetry {
       KvClient client, Supplier<CompletableFuture<T>> requestFactory, BooleanSupplier wanted) {
     return requestFactory
         .get()
-        .exceptionallyCompose(failure -> isPassing(failure) && wanted.getAsBoolean()
+        .exceptionallyCompose(failure -> Outage.isTemporary(failure) && wanted.getAsBoolean()
             ? later(client, () -> retryWhileTemporary(client, requestFactory, wanted))
             : CompletableFuture.failedFuture(Futures.cause(failure)));
-  }
-
-  /** Returns whether the error is temporary. */
-  static boolean isPassing(Throwable failure) {
-    Throwable cause = Futures.cause(failure);
-    return cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
   }
 
   static <T> CompletableFuture<T> later(KvClient client, Supplier<CompletableFuture<T>> step) {
