@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
-import io.quorate.client.kv.BaseClient;
 import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.CallerThreadTransaction;
 import io.quorate.client.txn.Committed;

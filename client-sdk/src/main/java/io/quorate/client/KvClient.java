@@ -2,8 +2,6 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
-import io.quorate.client.kv.BaseClient;
-import io.quorate.client.kv.PagePublisher;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.Transaction;
@@ -222,7 +220,7 @@ public interface KvClient {
 
   /** Publishes the keys of a range in key order at one revision. Holds one page in memory. */
   default Flow.Publisher<KeyValue> stream(KeyRange range, RangeOptions options) {
-    return new PagePublisher(() -> pages(range, options)::nextDirect, BaseClient.callbacks(this));
+    return new PagePublisher(() -> pages(range, options), BaseClient.callbacks(this));
   }
 
   /**

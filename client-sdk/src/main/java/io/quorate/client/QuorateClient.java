@@ -4,7 +4,6 @@ import io.quorate.api.Api;
 import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.ClientMetrics;
 import io.quorate.client.call.RegionClient;
-import io.quorate.client.kv.Compaction;
 import io.quorate.client.kv.LockScan;
 import io.quorate.client.kv.OperationDispatcher;
 import io.quorate.client.kv.RemovalWait;
@@ -13,11 +12,15 @@ import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePeers;
 import io.quorate.client.lease.RegionLeaseCalls;
+import io.quorate.client.placement.AuthClient;
+import io.quorate.client.placement.HistoryClient;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementClientConfig;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.client.placement.SystemTokens;
+import io.quorate.client.placement.UserTokens;
 import io.quorate.client.route.UnreachableLeaders;
-import io.quorate.client.setup.ClientParts;
-import io.quorate.client.setup.LibraryVersions;
+import io.quorate.client.transport.CallTokens;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.LockResolver;
@@ -34,6 +37,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.RefusalCode;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +60,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Api
 public final class QuorateClient implements KvClient, AutoCloseable {
+  private static final Duration PLACEMENT_ATTEMPT_MIN = Duration.ofSeconds(1);
 
   private final ClientConfig config;
   private final ChannelFactory channels;
@@ -82,7 +87,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     this.config = config;
     long clientId = new SecureRandom().nextLong();
     // Validate the configuration before anything is opened that would have to be closed on failure.
-    PlacementClientConfig placementConfig = ClientParts.placementConfig(config, clientId);
+    PlacementClientConfig placementConfig = placementConfig(config, clientId);
     this.callbacks = parent == null ? CallbackPool.of(config) : parent.callbacks;
     this.channels = parent == null
         ? new ChannelFactory(config.transport(), "quorate-client-io").withRelays()
@@ -91,7 +96,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     if (parent == null) {
       config
           .credentials()
-          .ifPresent(proof -> channels.authenticate(ClientParts.tokens(proof, placement.auth())));
+          .ifPresent(proof -> channels.authenticate(tokens(proof, placement.auth())));
     }
     this.regions = new RegionClient(
         config,
@@ -124,6 +129,28 @@ public final class QuorateClient implements KvClient, AutoCloseable {
         callbacks);
     this.watches =
         parent == null ? new WatchClient(ofWatches) : new WatchClient(ofWatches, parent.watches);
+  }
+
+  /**
+   * The PD client gets a shorter timeout than a request, so that a request can still report why it
+   * failed.
+   */
+  private static PlacementClientConfig placementConfig(ClientConfig config, long clientId) {
+    Duration request = config.requestTimeout().multipliedBy(9).dividedBy(10);
+    Duration attempt = config.attemptTimeout().compareTo(PLACEMENT_ATTEMPT_MIN) < 0
+        ? PLACEMENT_ATTEMPT_MIN
+        : config.attemptTimeout();
+    return PlacementClientConfig.defaults(config.placement(), clientId)
+        .withClusterId(config.clusterId())
+        .withTimeouts(request, attempt)
+        .withTracer(config.tracer());
+  }
+
+  private static CallTokens tokens(Credentials proof, AuthClient auth) {
+    if (proof instanceof Credentials.User user) {
+      return new UserTokens(auth, user.name(), user.password(), System::nanoTime);
+    }
+    return new SystemTokens(((Credentials.Member) proof).key());
   }
 
   /**
@@ -378,8 +405,30 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   }
 
   CompletableFuture<Void> compactDirect(long revision) {
-    return regions.isClosed()
-        ? CompletableFuture.failedFuture(RegionClient.closedNow())
-        : new Compaction(placement.history()).compact(revision);
+    if (regions.isClosed()) {
+      return CompletableFuture.failedFuture(RegionClient.closedNow());
+    }
+    HistoryClient history = placement.history();
+    CompletableFuture<Void> done = history.compact(revision).thenAccept(compacted -> {});
+    return done.exceptionallyCompose(failure -> {
+      Throwable cause = Futures.cause(failure);
+      if (!(cause instanceof PlacementException refused)) {
+        return CompletableFuture.failedFuture(failure);
+      }
+      String message = String.valueOf(refused.getMessage());
+      return switch (refused.code()) {
+        case COMPACTED ->
+          history
+              .show()
+              .thenCompose(shown -> CompletableFuture.failedFuture(
+                  new RefusedException(RefusalCode.COMPACTED, message, shown.getCompacted())));
+        // PD may have compacted although its response was lost. To report "not done" would be
+        // wrong.
+        case UNAVAILABLE ->
+          CompletableFuture.failedFuture(
+              new OutcomeUnknownException("the outcome of the compaction is unknown: " + message));
+        default -> CompletableFuture.failedFuture(QuorateException.of(refused));
+      };
+    });
   }
 }

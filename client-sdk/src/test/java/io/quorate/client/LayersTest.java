@@ -3,7 +3,6 @@ package io.quorate.client;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -11,6 +10,15 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.quorate.client.call.Priority;
+import io.quorate.client.txn.CommitStep;
+import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.ParallelReads;
+import io.quorate.client.txn.Transaction;
+import io.quorate.client.txn.TransactionId;
+import io.quorate.client.txn.TransactionLimits;
+import io.quorate.client.watch.WatchLimits;
+import io.quorate.client.wire.Messages;
 import java.util.Set;
 
 /** Allowed dependencies between the packages of the SDK. */
@@ -18,59 +26,56 @@ import java.util.Set;
     packages = "io.quorate.client",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
+  /** The clients, and the classes of their package that use them. */
+  private static final String CLIENTS =
+      "io.quorate.client.(\\w+Client|Blocking\\w+|BulkImport|ClientImportTarget|Namespace\\w+|Page\\w+|Snapshot|TxnBuilder)";
+
   /**
-   * Assigns each class to its package, except that the packages of the public entry points are one
-   * slice: their signatures refer to each other, such as {@code QuorateClient.watch} to
-   * {@code WatchOptions} and {@code WatchEvent} to {@code KeyValue}, and programs depend on them.
+   * Types of other packages that released methods of the values use, such as
+   * {@code Operation.Transact} or {@code TxnOp.message}.
+   */
+  private static final Set<Class<?>> VALUES_ELSEWHERE = Set.of(
+      Committed.class,
+      Messages.class,
+      ParallelReads.class,
+      Priority.class,
+      Transaction.class,
+      TransactionId.class,
+      TransactionLimits.class,
+      WatchLimits.class);
+
+  /**
+   * Assigns each class to its package, except in {@code io.quorate.client}. Programs import both
+   * the clients and the values of requests from there, so it is the highest layer and the lowest.
    */
   private static final SliceAssignment PACKAGES = new SliceAssignment() {
-    private static final Set<String> ENTRY_POINTS = Set.of(
-        "io.quorate.client",
-        "io.quorate.client.bulk",
-        "io.quorate.client.call",
-        "io.quorate.client.kv",
-        "io.quorate.client.setup",
-        "io.quorate.client.lease",
-        "io.quorate.client.txn",
-        "io.quorate.client.watch",
-        "io.quorate.client.wire");
-
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
-      String name = javaClass.getPackageName();
-      return SliceIdentifier.of(ENTRY_POINTS.contains(name) ? "io.quorate.client" : name);
+      JavaClass type = outermost(javaClass);
+      if (type.getName().matches(CLIENTS)) {
+        return SliceIdentifier.of("clients");
+      }
+      return type.getPackageName().equals("io.quorate.client")
+              || VALUES_ELSEWHERE.stream().anyMatch(type::isEquivalentTo)
+          ? SliceIdentifier.of("values")
+          : SliceIdentifier.of(type.getPackageName());
     }
 
     @Override
     public String getDescription() {
-      return "packages, with the public entry points as one";
+      return "packages, with the clients and the values apart";
     }
   };
 
+  /** The released {@code ClientConfig.commitSteps} is the only exception. */
   @ArchTest
-  static final ArchRule packagesAreFreeOfCycles =
-      slices().assignedFrom(PACKAGES).should().beFreeOfCycles();
-
-  @ArchTest
-  static final ArchRule bulkDoesNotDependOnItsUsers =
-      doesNotDependOnItsUsers("io.quorate.client.bulk");
-
-  @ArchTest
-  static final ArchRule callDoesNotDependOnItsUsers =
-      doesNotDependOnItsUsers("io.quorate.client.call");
-
-  /** Holds inside the slice of the entry points, where the rule against cycles sees nothing. */
-  private static ArchRule doesNotDependOnItsUsers(String name) {
-    return noClasses()
-        .that()
-        .resideInAPackage(name)
-        .should()
-        .dependOnClassesThat(DescribedPredicate.describe(
-            "use " + name + " from outside",
-            (JavaClass other) -> !other.getPackageName().equals(name)
-                && outermost(other).getDirectDependenciesFromSelf().stream()
-                    .anyMatch(used -> used.getTargetClass().getPackageName().equals(name))));
-  }
+  static final ArchRule packagesAreFreeOfCycles = slices()
+      .assignedFrom(PACKAGES)
+      .should()
+      .beFreeOfCycles()
+      .ignoreDependency(
+          JavaClass.Predicates.belongToAnyOf(ClientConfig.class),
+          JavaClass.Predicates.equivalentTo(CommitStep.class));
 
   private static JavaClass outermost(JavaClass nested) {
     return nested.getEnclosingClass().map(LayersTest::outermost).orElse(nested);

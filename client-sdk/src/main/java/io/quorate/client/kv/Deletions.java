@@ -3,7 +3,6 @@ package io.quorate.client.kv;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.call.CallbackPool;
@@ -23,7 +22,7 @@ import java.util.function.Supplier;
 
 /**
  * Chooses how a range is deleted: by one log entry, by a transaction that locks each key, or by
- * locks on ranges if it is too large for both. Owned by {@link QuorateClient}. Thread-safe.
+ * locks on ranges if it is too large for both. Owned by the client. Thread-safe.
  */
 public record Deletions(
     RegionClient regions, TransactionClient transactions, CallbackPool callbacks) {

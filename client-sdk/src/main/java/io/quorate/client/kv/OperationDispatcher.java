@@ -24,6 +24,7 @@ import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.DelegatedTxn;
 import io.quorate.client.call.OneRegionFirst;
 import io.quorate.client.call.Priority;
+import io.quorate.client.call.RangeScan;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;

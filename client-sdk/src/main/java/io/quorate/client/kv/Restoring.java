@@ -2,7 +2,6 @@ package io.quorate.client.kv;
 
 import io.quorate.client.CopiedChange;
 import io.quorate.client.KeyValue;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.RegionClient;
@@ -17,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes versions with their original revisions, over any number of regions. Owned by
- * {@link QuorateClient}. Thread-safe.
+ * Writes versions with their original revisions, over any number of regions. Owned by the client.
+ * Thread-safe.
  */
 public record Restoring(RegionClient regions) {
   /** Restores keys, which must be in key order. Idempotent. */

@@ -1,7 +1,6 @@
 package io.quorate.client.lease;
 
 import io.quorate.api.Internal;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
@@ -17,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Sends lease requests to their regions. Owned by {@link QuorateClient}. Thread-safe.
+ * Sends lease requests to their regions. Owned by the client. Thread-safe.
  *
  * @param regions sends the requests
  * @param timers runs short scheduled tasks

@@ -1,10 +1,10 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.BaseClient;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KvClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.changes.Outage;
-import io.quorate.client.kv.BaseClient;
 import io.quorate.client.lease.LeaseLoss;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;

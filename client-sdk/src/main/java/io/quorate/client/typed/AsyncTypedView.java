@@ -1,11 +1,11 @@
 package io.quorate.client.typed;
 
+import io.quorate.client.BaseClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NumberOptions;
 import io.quorate.client.PutOptions;
 import io.quorate.client.call.CallResults;
-import io.quorate.client.kv.BaseClient;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.Transaction;
 import io.quorate.concurrent.Futures;

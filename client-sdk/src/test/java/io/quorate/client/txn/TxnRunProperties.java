@@ -58,13 +58,13 @@ class TxnRunProperties {
     if (TxnRun.check(path, state).isPresent()) {
       return;
     }
-    List<KeyWrite> writes = TxnRun.run(path, state, direct, start).writes();
+    List<KeyWrite> writes = run(path, state, direct, start).writes();
     long at = keyspace.nextRevisions(1);
-    TxnResult own = TxnRun.run(path, state, direct, at).result();
+    TxnResult own = run(path, state, direct, at).result();
     SimKeyspace touched = keyspace;
     TxnResult whole = TxnModel.run(touched, txn, at);
     assertThat(own).isEqualTo(whole);
-    assertThat(writes).isEqualTo(TxnRun.run(path, state, direct, at).writes());
+    assertThat(writes).isEqualTo(run(path, state, direct, at).writes());
     for (KeyWrite write : writes) {
       var left = touched.get(write.key(), at);
       assertThat(left.isPresent()).isEqualTo(write.value() != null);
@@ -158,5 +158,10 @@ class TxnRunProperties {
       case 1 -> options.withCountOnly();
       default -> options;
     };
+  }
+
+  private static TxnRun.Ran run(
+      TxnPath path, StartState state, Map<Integer, RangeResult> direct, long revision) {
+    return TxnRun.run(path, state, direct, revision, Map.of(), () -> Bytes.EMPTY);
   }
 }

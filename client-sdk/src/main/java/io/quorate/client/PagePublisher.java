@@ -1,14 +1,9 @@
-package io.quorate.client.kv;
+package io.quorate.client;
 
-import io.quorate.client.KeyValue;
-import io.quorate.client.PageReader;
-import io.quorate.client.RangeResult;
 import io.quorate.client.call.CallResults;
 import io.quorate.concurrent.Futures;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * has consumed the previous one, so a slow subscriber holds one page in memory. Each subscriber
  * starts its own read. Signals arrive one at a time on the client's callback threads.
  */
-public final class PagePublisher implements Flow.Publisher<KeyValue> {
-  private final Supplier<Pages> pages;
+final class PagePublisher implements Flow.Publisher<KeyValue> {
+  private final Supplier<PageReader> pages;
   private final Executor callbacks;
 
-  public PagePublisher(Supplier<Pages> pages, Executor callbacks) {
+  PagePublisher(Supplier<PageReader> pages, Executor callbacks) {
     this.pages = pages;
     this.callbacks = callbacks;
   }
@@ -37,15 +32,10 @@ public final class PagePublisher implements Flow.Publisher<KeyValue> {
     callbacks.execute(reading::signal);
   }
 
-  /** The pages of one read, see {@link PageReader#next}. */
-  public interface Pages {
-    CompletableFuture<Optional<RangeResult>> next();
-  }
-
   /** Subscription of one subscriber. {@link #signal} never runs concurrently. */
   private final class Reading implements Flow.Subscription {
     private final Flow.Subscriber<? super KeyValue> subscriber;
-    private final Pages reader;
+    private final PageReader reader;
     private final AtomicLong demand = new AtomicLong();
     // Starts at 1, so that no signal runs before onSubscribe has returned.
     private final AtomicInteger wakes = new AtomicInteger(1);
@@ -56,7 +46,7 @@ public final class PagePublisher implements Flow.Publisher<KeyValue> {
     // Needs no lock: it is filled before a wake-up and drained after it.
     private final ArrayDeque<KeyValue> page = new ArrayDeque<>();
 
-    Reading(Flow.Subscriber<? super KeyValue> subscriber, Pages reader) {
+    Reading(Flow.Subscriber<? super KeyValue> subscriber, PageReader reader) {
       this.subscriber = subscriber;
       this.reader = reader;
     }
@@ -117,7 +107,7 @@ public final class PagePublisher implements Flow.Publisher<KeyValue> {
 
     private void fetch() {
       fetching = true;
-      Futures.onComplete(reader.next(), (fetched, failed) -> {
+      Futures.onComplete(reader.nextDirect(), (fetched, failed) -> {
         if (failed != null) {
           failure = CallResults.unwrap(failed);
         } else if (fetched.isEmpty()) {

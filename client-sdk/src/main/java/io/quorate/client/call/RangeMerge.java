@@ -1,4 +1,4 @@
-package io.quorate.client.kv;
+package io.quorate.client.call;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;

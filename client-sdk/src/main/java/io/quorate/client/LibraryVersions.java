@@ -1,4 +1,4 @@
-package io.quorate.client.setup;
+package io.quorate.client;
 
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -7,11 +7,11 @@ import java.util.function.Predicate;
  * Checks that the application's gRPC and protobuf are versions that the client works with.
  * Stateless.
  */
-public final class LibraryVersions {
+final class LibraryVersions {
   private LibraryVersions() {}
 
   /** Throws an {@link IllegalStateException} that names the required version. */
-  public static void require() {
+  static void require() {
     Optional<String> problem = problem(LibraryVersions::exists);
     if (problem.isPresent()) {
       throw new IllegalStateException(problem.get());

@@ -1,12 +1,16 @@
-package io.quorate.client.kv;
+package io.quorate.client;
 
-import io.quorate.client.KvClient;
-import io.quorate.client.QuorateClient;
+import io.quorate.api.Internal;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
-/** Finds the client behind a {@link KvClient}. A test double has none. Stateless. */
+/**
+ * Finds the client behind a {@link KvClient}. A test double has none. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class BaseClient {
   private BaseClient() {}
 

@@ -1,4 +1,4 @@
-package io.quorate.client.kv;
+package io.quorate.client.call;
 
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.KeyValue;
@@ -8,9 +8,6 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
-import io.quorate.client.call.CallResults;
-import io.quorate.client.call.RegionClient;
-import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable.Piece;
