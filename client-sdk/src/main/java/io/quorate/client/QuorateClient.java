@@ -336,7 +336,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
    */
   public CompletableFuture<List<ForeignLock>> locks(KeyRange range, int limit) {
     return callbacks.publish(
-        new LockScan(regions, limit, regions.deadlineNanos(Optional.empty())).run(range));
+        new LockScan(regions, regions.deadlineNanos(Optional.empty())).scan(range, limit));
   }
 
   /** Returns the resolver for locks that other clients left behind. */

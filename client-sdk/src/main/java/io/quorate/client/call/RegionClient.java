@@ -13,6 +13,7 @@ import io.quorate.client.retry.Decision;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.route.Route;
+import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.store.Deliveries;
 import io.quorate.client.store.RetryBudget;
 import io.quorate.client.transport.ChannelFactory;
@@ -102,10 +103,6 @@ public final class RegionClient {
     return limits;
   }
 
-  public ScheduledExecutorService loop() {
-    return loop;
-  }
-
   public boolean isClosed() {
     return closed;
   }
@@ -157,13 +154,12 @@ public final class RegionClient {
   }
 
   /** Splits a range into one piece per region. Loads missing routes first. */
-  public CompletableFuture<List<io.quorate.client.route.RoutingTable.Piece>> plan(
-      KeyRange range, long deadlineNanos) {
+  public CompletableFuture<List<Piece>> plan(KeyRange range, long deadlineNanos) {
     if (closed) {
       return CompletableFuture.failedFuture(closedNow());
     }
-    List<io.quorate.client.route.RoutingTable.Piece> pieces = directory.table().split(range);
-    for (var piece : pieces) {
+    List<Piece> pieces = directory.table().split(range);
+    for (Piece piece : pieces) {
       if (piece.route() == null) {
         return bounded(directory.load(piece.range().start()), deadlineNanos)
             .thenCompose(loaded -> plan(range, deadlineNanos));

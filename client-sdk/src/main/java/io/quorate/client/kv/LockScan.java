@@ -17,15 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Lists the locks in a range, several regions at a time. Created for one request. Thread-safe. */
-public record LockScan(RegionClient regions, int limit, long deadlineNanos) {
+public record LockScan(RegionClient regions, long deadlineNanos) {
   private static final int PARALLEL_REGIONS = 16;
 
-  /** Returns the locks in the order of the regions, up to the limit. */
-  public CompletableFuture<List<ForeignLock>> run(KeyRange range) {
-    return scan(range, limit);
-  }
-
-  private CompletableFuture<List<ForeignLock>> scan(KeyRange range, int most) {
+  /** Returns the locks in the order of the regions, at most so many. */
+  public CompletableFuture<List<ForeignLock>> scan(KeyRange range, int most) {
     return regions.plan(range, deadlineNanos).thenCompose(pieces -> scan(pieces, most));
   }
 

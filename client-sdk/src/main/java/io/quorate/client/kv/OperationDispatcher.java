@@ -3,7 +3,6 @@ package io.quorate.client.kv;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.AppendResult;
 import io.quorate.client.ClientConfig;
-import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.NumberOptions;
@@ -21,14 +20,15 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.CallbackPool;
+import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.DelegatedTxn;
 import io.quorate.client.call.OneRegionFirst;
+import io.quorate.client.call.OpKind;
 import io.quorate.client.call.Priority;
 import io.quorate.client.call.RangeScan;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;
-import io.quorate.client.placement.OracleState;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.ParallelReads;
 import io.quorate.client.txn.RegionTxnCalls;
@@ -39,8 +39,12 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
+import io.quorate.proto.DeleteRangeRequest;
+import io.quorate.proto.GetRequest;
 import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +55,12 @@ import java.util.function.Supplier;
  * it. Owned by the client. Thread-safe.
  */
 public final class OperationDispatcher {
+  /** No key is empty. */
+  private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY.next(), Bytes.EMPTY);
+
+  /** One log entry with more keys would hold up its region for too long. */
+  private static final int MAX_KEYS_AT_ONCE = 4096;
+
   private final RegionClient regions;
   private final RegionTxnCalls txnCalls;
   private final TransactionClient transactions;
@@ -110,7 +120,7 @@ public final class OperationDispatcher {
         case TIME_TO_LIVE -> published(timeToLive(((Operation.TimeToLive) operation).key()));
         case RANGE -> published(range((TxnOp.Range) operation));
         case PAGE -> published(page((Operation.Page) operation));
-        case REVISION -> published(revision(deadline()));
+        case REVISION -> published(txnCalls.current(deadline()));
         case PUT -> put((TxnOp.Put) operation);
         case PUT_ALL -> published(putAll((Operation.PutAll) operation));
         case UPDATE -> update((TxnOp.Update) operation);
@@ -139,10 +149,6 @@ public final class OperationDispatcher {
       return deadline(Optional.empty());
     }
 
-    private CompletableFuture<Long> revision(long deadlineNanos) {
-      return regions.features().current(deadlineNanos).thenApply(OracleState::revision);
-    }
-
     private CompletableFuture<Optional<KeyValue>> get(Operation.Get get) {
       return get.key().isEmpty()
           ? keyMissing()
@@ -151,7 +157,7 @@ public final class OperationDispatcher {
 
     private CompletableFuture<Map<Bytes, KeyValue>> getAll(Operation.GetAll get) {
       long deadlineNanos = deadline();
-      return revision(deadlineNanos).thenCompose(revision -> {
+      return txnCalls.current(deadlineNanos).thenCompose(revision -> {
         // The revision is chosen after the call began, so a compaction meanwhile must not fail the
         // reads.
         RangeOptions options =
@@ -176,7 +182,7 @@ public final class OperationDispatcher {
           .execute(RegionOperation.Get.of(key), deadlineNanos, /* direct= */ true)
           .thenCompose(found -> found.filter(kv -> kv.ttlMillis() > 0).isEmpty()
               ? CompletableFuture.completedFuture(Optional.empty())
-              : regions.execute(new TimeToLiveQuery(key), deadlineNanos, /* direct= */ true));
+              : regions.execute(timeToLiveQuery(key), deadlineNanos, /* direct= */ true));
     }
 
     private CompletableFuture<RangeResult> range(TxnOp.Range read) {
@@ -199,7 +205,7 @@ public final class OperationDispatcher {
           options.limit() == 0 ? config.pageKeys() : Math.min(options.limit(), config.pageKeys());
       return (options.revision() > 0
               ? CompletableFuture.completedFuture(options.revision())
-              : revision(deadlineNanos))
+              : txnCalls.current(deadlineNanos))
           .thenCompose(revision -> new PageScan(
                   regions,
                   options.at(revision).withLimit(limit).withoutCount(),
@@ -243,10 +249,48 @@ public final class OperationDispatcher {
           RegionOperation.Append.from(from, Messages.append(append)), deadline(), direct);
     }
 
+    /**
+     * Deletes a range by one log entry, by a transaction that locks each key, or by locks on ranges
+     * if it is too large for both.
+     */
     private CompletableFuture<DeleteResult> delete(TxnOp.Delete delete) {
-      DeleteOptions options = delete.options();
-      return new Deletions(regions, transactions, callbacks)
-          .delete(delete.range(), options.withTimeout(timeout(options.timeout())), direct, memory);
+      long deadlineNanos = deadline(delete.options().timeout());
+      KeyRange range = delete.range();
+      if (range.isSingle() || !range.overlaps(ALL_KEYS) || delete.options().previous()) {
+        return deleteByKeys(delete, 0, deadlineNanos);
+      }
+      return OneRegionFirst.orElse(
+          deleteByKeys(delete, MAX_KEYS_AT_ONCE, deadlineNanos),
+          // A lock for each key needs the permission to read the keys, and locks on ranges do not.
+          refused -> refused.isTooLarge() || refused.code() == RefusalCode.PERMISSION_DENIED,
+          refused -> published(deleteByRanges(delete, deadlineNanos)));
+    }
+
+    /** @param maxKeys limit for one log entry; 0 for none */
+    private CompletableFuture<DeleteResult> deleteByKeys(
+        TxnOp.Delete delete, int maxKeys, long deadlineNanos) {
+      DeleteRangeRequest body = Messages.delete(delete.range(), delete.options()).toBuilder()
+          .setMaxKeys(maxKeys)
+          .build();
+      return OneRegionFirst.orElse(
+          regions.execute(
+              new RegionOperation.Delete(delete.range(), body, memory.maxResultBytes()),
+              deadlineNanos,
+              direct),
+          () -> published(transactions
+              .commit(new Txn(List.of(), List.of(delete), List.of()), deadlineNanos, memory)
+              .thenApply(result -> (DeleteResult) result.results().get(0))));
+    }
+
+    /** Falls back to the keys, without a limit, if the cluster cannot lock ranges. */
+    private CompletableFuture<DeleteResult> deleteByRanges(
+        TxnOp.Delete delete, long deadlineNanos) {
+      return regions
+          .features()
+          .current(deadlineNanos)
+          .thenCompose(state -> state.featureLevel() < Protocol.WHOLE_RANGES
+              ? deleteByKeys(delete, 0, deadlineNanos)
+              : transactions.deleteAll(delete.range().intersect(ALL_KEYS), deadlineNanos));
     }
 
     private CompletableFuture<TxnResult> commit(Txn txn) {
@@ -279,5 +323,20 @@ public final class OperationDispatcher {
   private static <T> CompletableFuture<T> keyMissing() {
     return CompletableFuture.failedFuture(
         new RefusedException(RefusalCode.KEY_NOT_PROVIDED, "key is not provided"));
+  }
+
+  private static RegionOperation<Optional<Duration>> timeToLiveQuery(Bytes key) {
+    return new ComposedOperation<>(
+        OpKind.GET,
+        key,
+        /* span= */ null,
+        /* writes= */ false,
+        /* respectsLocks= */ true,
+        key.length(),
+        request -> request.setKeyTimeToLive(GetRequest.newBuilder().setKey(key.toByteString())),
+        Response.BodyCase.KEY_TIME_TO_LIVE,
+        response -> response.getKeyTimeToLive().hasRemainingMs()
+            ? Optional.of(Duration.ofMillis(response.getKeyTimeToLive().getRemainingMs()))
+            : Optional.empty());
   }
 }

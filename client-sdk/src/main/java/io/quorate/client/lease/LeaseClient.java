@@ -86,12 +86,11 @@ public final class LeaseClient {
     do {
       id = random.nextLong() & Long.MAX_VALUE;
     } while (id == 0);
-    return FutureChain.of(
-        send(id, ttlSeconds),
-        CompletableFuture::completedFuture,
-        failure -> draws < MAX_DRAWS && code(failure) == RefusalCode.LEASE_EXISTS
-            ? draw(ttlSeconds, draws + 1)
-            : CompletableFuture.failedFuture(failure));
+    return send(id, ttlSeconds)
+        .exceptionallyCompose(
+            failure -> draws < MAX_DRAWS && code(failure) == RefusalCode.LEASE_EXISTS
+                ? draw(ttlSeconds, draws + 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -145,14 +144,18 @@ public final class LeaseClient {
         request -> request.setLeaseRevoke(body),
         Response.BodyCase.LEASE,
         Response::getLease);
-    return FutureChain.of(calls.call(call, Duration.ofNanos(left)), done -> done(), failure -> {
-      if (again && code(failure) == RefusalCode.LEASE_NOT_FOUND) {
-        return done();
-      }
-      return failure instanceof OutcomeUnknownException && deadline - System.nanoTime() > 0
-          ? revoke(id, deadline, true)
-          : CompletableFuture.failedFuture(failure);
-    });
+    return calls
+        .call(call, Duration.ofNanos(left))
+        .thenAccept(done -> {})
+        .exceptionallyCompose(failure -> {
+          if (again && code(failure) == RefusalCode.LEASE_NOT_FOUND) {
+            return CompletableFuture.allOf();
+          }
+          return Futures.cause(failure) instanceof OutcomeUnknownException
+                  && deadline - System.nanoTime() > 0
+              ? revoke(id, deadline, true)
+              : CompletableFuture.failedFuture(failure);
+        });
   }
 
   /**
@@ -319,7 +322,7 @@ public final class LeaseClient {
     });
   }
 
-  private static <T> List<T> joined(List<T> left, List<T> right) {
+  static <T> List<T> joined(List<T> left, List<T> right) {
     if (left.isEmpty()) {
       return right;
     }
@@ -419,11 +422,6 @@ public final class LeaseClient {
 
   private <T> CompletableFuture<T> publish(CompletableFuture<T> direct) {
     return Futures.publish(direct, calls.callbacks(), Futures::cause);
-  }
-
-  @SuppressWarnings("NullAway") // Null is the only value of Void.
-  private static CompletableFuture<Void> done() {
-    return CompletableFuture.completedFuture(null);
   }
 
   static @Nullable RefusalCode code(Throwable failure) {

@@ -108,15 +108,15 @@ public final class LeasePages<T> {
         unread.push(parts.get(i));
       }
       KeyRange first = parts.get(0);
-      return FutureChain.of(
-          calls.call(request.apply(first), left),
-          page -> {
+      return calls
+          .call(request.apply(first), left)
+          .thenApply(page -> {
             if (!page.next().isEmpty()) {
               unread.push(KeyRange.of(page.next(), first.end()));
             }
-            return CompletableFuture.completedFuture(page.items());
-          },
-          failure -> LeaseClient.code(failure) == RefusalCode.SPANS_REGIONS
+            return page.items();
+          })
+          .exceptionallyCompose(failure -> LeaseClient.code(failure) == RefusalCode.SPANS_REGIONS
                   && deadline - System.nanoTime() > 0
               ? read(first, deadline)
               : CompletableFuture.failedFuture(failure));

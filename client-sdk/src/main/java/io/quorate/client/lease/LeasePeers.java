@@ -1,7 +1,12 @@
 package io.quorate.client.lease;
 
 import io.quorate.api.Internal;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
@@ -17,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the lease requests between stores. Stores use the ordinary client for them. Both requests
@@ -26,16 +33,21 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class LeasePeers {
+  private static final Logger LOG = LoggerFactory.getLogger(LeasePeers.class);
+  private static final RangeOptions HEAD = RangeOptions.DEFAULT.withKeysOnly().withoutCount();
+
   /** Maximum number of regions that one revocation processes at the same time. */
   private static final int LANES = 8;
 
   private final LeaseCalls calls;
-  private final LeaseDeletion deletion;
+  private final LeaseClient leases;
+  private final TransactionClient transactions;
 
   /** Created by the client. */
   public LeasePeers(LeaseCalls calls, LeaseClient leases, TransactionClient transactions) {
     this.calls = calls;
-    this.deletion = new LeaseDeletion(leases, transactions);
+    this.leases = leases;
+    this.transactions = transactions;
   }
 
   /**
@@ -65,12 +77,16 @@ public final class LeasePeers {
         request -> request.setLeaseRegister(body),
         Response.BodyCase.LEASE,
         LeasePeers::registered);
-    return FutureChain.of(
-        calls.call(call, timeout),
-        found -> CompletableFuture.completedFuture(Optional.of(found)),
-        failure -> LeaseClient.code(failure) == RefusalCode.LEASE_NOT_FOUND
-            ? CompletableFuture.completedFuture(Optional.empty())
-            : CompletableFuture.failedFuture(failure));
+    return Futures.publish(
+        calls
+            .call(call, timeout)
+            .thenApply(Optional::of)
+            .exceptionallyCompose(
+                failure -> LeaseClient.code(failure) == RefusalCode.LEASE_NOT_FOUND
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure)),
+        Runnable::run,
+        Futures::cause);
   }
 
   private static Registered registered(Response response) {
@@ -109,16 +125,57 @@ public final class LeasePeers {
   private CompletableFuture<List<KeyRange>> parts(List<KeyRange> ranges, Duration timeout) {
     CompletableFuture<List<KeyRange>> parts = CompletableFuture.completedFuture(List.of());
     for (KeyRange range : ranges) {
-      parts = parts.thenCombine(calls.parts(range, timeout), LeasePeers::joined);
+      parts = parts.thenCombine(calls.parts(range, timeout), LeaseClient::joined);
     }
     return parts;
   }
 
   private CompletableFuture<Long> deleteKeys(Step step, List<KeyRange> parts) {
     CompletableFuture<Long> atOnce = parts.size() > 1
-        ? deletion.run(step.lease(), parts, step.timeout())
+        ? deleteAtOneRevision(step.lease(), parts, step.timeout())
         : CompletableFuture.completedFuture(0L);
     return atOnce.thenCompose(gone -> eachRegion(step, parts).thenApply(rest -> gone + rest));
+  }
+
+  /**
+   * Returns the number of deleted keys; 0 if the transaction failed. The caller then deletes the
+   * keys one region after the other.
+   */
+  private CompletableFuture<Long> deleteAtOneRevision(
+      long lease, List<KeyRange> ranges, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    return leases
+        .keys(lease, ranges)
+        .thenCompose(keys -> keys.isEmpty() || keys.size() > transactions.maxKeys()
+            ? CompletableFuture.completedFuture(0L)
+            : transactions
+                .transact(body -> delete(body, lease, keys), deadline)
+                .thenApply(Committed::value))
+        .exceptionally(failure -> {
+          LOG.info(
+              "deleting the keys of a lease region by region: lease={} cause={}",
+              Long.toHexString(lease),
+              failure.toString());
+          return 0L;
+        });
+  }
+
+  private static CompletableFuture<Long> delete(Transaction body, long lease, List<Bytes> keys) {
+    List<CompletableFuture<Long>> deleted = new ArrayList<>(keys.size());
+    for (Bytes key : keys) {
+      deleted.add(body.range(KeyRange.single(key), HEAD)
+          .thenApply(found -> deleteIfUnder(body, lease, key, found)));
+    }
+    return CompletableFuture.allOf(deleted.toArray(CompletableFuture[]::new))
+        .thenApply(done -> deleted.stream().mapToLong(CompletableFuture::join).sum());
+  }
+
+  private static long deleteIfUnder(Transaction body, long lease, Bytes key, RangeResult found) {
+    if (found.kvs().stream().noneMatch(kv -> kv.lease() == lease)) {
+      return 0;
+    }
+    body.delete(key);
+    return 1;
   }
 
   private CompletableFuture<Long> eachRegion(Step step, List<KeyRange> all) {
@@ -140,12 +197,6 @@ public final class LeasePeers {
         .reduce(
             CompletableFuture.completedFuture(0L),
             (left, right) -> left.thenCombine(right, Long::sum));
-  }
-
-  private static List<KeyRange> joined(List<KeyRange> left, List<KeyRange> right) {
-    List<KeyRange> both = new ArrayList<>(left);
-    both.addAll(right);
-    return both;
   }
 
   /** @param keepKeys whether the regions only close the lease */

@@ -3,6 +3,7 @@ package io.quorate.client.placement;
 import io.quorate.api.Internal;
 import io.quorate.auth.AuthError;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
@@ -51,7 +52,7 @@ public final class OracleClient {
   private final ScheduledExecutorService loop;
   private final LeaderStream<OracleRequest, OracleResponse> stream;
 
-  private final Queue<OracleWaiter> arrivals = new ConcurrentLinkedQueue<>();
+  private final Queue<Waiter> arrivals = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
   private final AtomicInteger pending = new AtomicInteger();
   private final AtomicLong seen = new AtomicLong();
@@ -65,9 +66,9 @@ public final class OracleClient {
   private volatile Executor responses = Runnable::run;
 
   // The fields below are confined to the loop.
-  private final ArrayDeque<OracleWaiter> nextWaiters = new ArrayDeque<>();
-  private final ArrayDeque<OracleWaiter> currentWaiters = new ArrayDeque<>();
-  private final ArrayDeque<OracleBatch> inFlight = new ArrayDeque<>();
+  private final ArrayDeque<Waiter> nextWaiters = new ArrayDeque<>();
+  private final ArrayDeque<Waiter> currentWaiters = new ArrayDeque<>();
+  private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
   private long lastRequestId;
   private long highestTerm;
   private boolean started;
@@ -195,9 +196,9 @@ public final class OracleClient {
     }
   }
 
-  private OracleWaiter request(int count, List<String> traces, Executor sender) {
-    OracleWaiter waiter =
-        new OracleWaiter(count, System.nanoTime() + config.requestTimeout().toNanos(), traces);
+  private Waiter request(int count, List<String> traces, Executor sender) {
+    Waiter waiter =
+        new Waiter(count, System.nanoTime() + config.requestTimeout().toNanos(), traces);
     if (pending.getAndIncrement() >= config.maxPendingAsks()) {
       pending.decrementAndGet();
       waiter.fail(new PlacementException(
@@ -231,8 +232,8 @@ public final class OracleClient {
     failAll(currentWaiters);
   }
 
-  private void failAll(Queue<OracleWaiter> waiters) {
-    for (OracleWaiter waiter; (waiter = waiters.poll()) != null; ) {
+  private void failAll(Queue<Waiter> waiters) {
+    for (Waiter waiter; (waiter = waiters.poll()) != null; ) {
       pending.decrementAndGet();
       waiter.fail(LeaderFinder.closedNow());
     }
@@ -240,7 +241,7 @@ public final class OracleClient {
 
   private void takeArrivals() {
     woken.set(false);
-    for (OracleWaiter waiter; (waiter = arrivals.poll()) != null; ) {
+    for (Waiter waiter; (waiter = arrivals.poll()) != null; ) {
       (waiter.count == 0 ? currentWaiters : nextWaiters).add(waiter);
     }
   }
@@ -270,7 +271,7 @@ public final class OracleClient {
         .setEnvelope(finder.identity().envelope())
         .setWithNamespaces(withNamespaces)
         .setGatewayPort(gatewayPort);
-    OracleBatch batch = new OracleBatch(known, System.nanoTime());
+    Batch batch = new Batch(known, System.nanoTime());
     if (!currentWaiters.isEmpty()) {
       batch.currentId = ++lastRequestId;
       batch.currents.addAll(currentWaiters);
@@ -280,7 +281,7 @@ public final class OracleClient {
     if (!nextWaiters.isEmpty()) {
       batch.nextId = ++lastRequestId;
       while (!nextWaiters.isEmpty() && batch.hasCapacityFor(nextWaiters.element())) {
-        OracleWaiter waiter = nextWaiters.remove();
+        Waiter waiter = nextWaiters.remove();
         batch.nextCount += waiter.count;
         batch.nexts.add(waiter);
       }
@@ -292,7 +293,7 @@ public final class OracleClient {
     stream.send(request.build());
   }
 
-  private static RevisionRequest.Builder request(List<OracleWaiter> waiters) {
+  private static RevisionRequest.Builder request(List<Waiter> waiters) {
     RevisionRequest.Builder request = RevisionRequest.newBuilder();
     waiters.forEach(waiter -> request.addAllTraces(waiter.traces));
     return request;
@@ -318,7 +319,7 @@ public final class OracleClient {
         return;
       }
     }
-    inFlight.removeIf(OracleBatch::isDone);
+    inFlight.removeIf(Batch::isDone);
     flush();
   }
 
@@ -327,7 +328,7 @@ public final class OracleClient {
    * ignored.
    */
   private boolean accept(OracleResponse response, RevisionResponse reply) {
-    for (OracleBatch batch : inFlight) {
+    for (Batch batch : inFlight) {
       boolean current = batch.currentId == reply.getAskId() && !batch.currents.isEmpty();
       boolean next = batch.nextId == reply.getAskId() && !batch.nexts.isEmpty();
       if (!current && !next) {
@@ -357,12 +358,12 @@ public final class OracleClient {
     return true;
   }
 
-  private void complete(List<OracleWaiter> waiters, long first, OracleState state) {
-    List<OracleWaiter> served = List.copyOf(waiters);
+  private void complete(List<Waiter> waiters, long first, OracleState state) {
+    List<Waiter> served = List.copyOf(waiters);
     waiters.clear();
     pending.addAndGet(-served.size());
     long from = first;
-    for (OracleWaiter waiter : served) {
+    for (Waiter waiter : served) {
       waiter.complete(from, state);
       from += waiter.count;
     }
@@ -370,7 +371,7 @@ public final class OracleClient {
 
   /** Queues the requests of a closed stream again, before later ones. */
   private void requeueInFlight() {
-    for (OracleBatch batch; (batch = inFlight.pollLast()) != null; ) {
+    for (Batch batch; (batch = inFlight.pollLast()) != null; ) {
       for (int i = batch.nexts.size() - 1; i >= 0; i--) {
         nextWaiters.addFirst(batch.nexts.get(i));
       }
@@ -397,7 +398,7 @@ public final class OracleClient {
       return;
     }
     long now = System.nanoTime();
-    OracleBatch oldest = inFlight.peek();
+    Batch oldest = inFlight.peek();
     if (oldest != null && now - oldest.sentNanos > config.attemptTimeout().toNanos()) {
       stream.restart("no response from the revision oracle within "
           + config.attemptTimeout().toMillis() + " ms");
@@ -407,7 +408,7 @@ public final class OracleClient {
     flush();
   }
 
-  private void expire(ArrayDeque<OracleWaiter> waiters, long now) {
+  private void expire(ArrayDeque<Waiter> waiters, long now) {
     fail(
         waiters,
         waiter -> waiter.deadlineNanos - now <= 0,
@@ -418,12 +419,10 @@ public final class OracleClient {
   }
 
   private void fail(
-      ArrayDeque<OracleWaiter> waiters,
-      Predicate<OracleWaiter> which,
-      Supplier<PlacementException> cause) {
-    List<OracleWaiter> failed = new ArrayList<>();
+      ArrayDeque<Waiter> waiters, Predicate<Waiter> which, Supplier<PlacementException> cause) {
+    List<Waiter> failed = new ArrayList<>();
     waiters.removeIf(waiter -> which.test(waiter) && failed.add(waiter));
-    for (OracleWaiter waiter : failed) {
+    for (Waiter waiter : failed) {
       pending.decrementAndGet();
       waiter.fail(cause.get());
     }
@@ -456,6 +455,66 @@ public final class OracleClient {
           new PlacementException(PlacementError.Code.INVALID, error.text());
       fail(nextWaiters, waiter -> true, () -> refused);
       fail(currentWaiters, waiter -> true, () -> refused);
+    }
+  }
+
+  /** Content of one request to the revision oracle. Confined to the placement client's loop. */
+  private static final class Batch {
+    /** Highest revision known when the request was sent. Responses must not be below it. */
+    final long known;
+
+    final long sentNanos;
+    final List<Waiter> currents = new ArrayList<>();
+    final List<Waiter> nexts = new ArrayList<>();
+    long currentId;
+    long nextId;
+    int nextCount;
+
+    Batch(long known, long sentNanos) {
+      this.known = known;
+      this.sentNanos = sentNanos;
+    }
+
+    /**
+     * Returns whether PD accepts the request with the waiter's revisions added. The first waiter
+     * always fits.
+     */
+    boolean hasCapacityFor(Waiter waiter) {
+      return nexts.isEmpty() || waiter.count <= Protocol.MAX_REVISIONS_PER_REQUEST - nextCount;
+    }
+
+    boolean isDone() {
+      return currents.isEmpty() && nexts.isEmpty();
+    }
+  }
+
+  /** Request of one caller. A {@code count} of 0 requests the current state. */
+  private static final class Waiter {
+    final int count;
+    final long deadlineNanos;
+    /** W3C traceparents of the traced requests that wait. */
+    final List<String> traces;
+
+    final CompletableFuture<RevisionBlock> block = new CompletableFuture<>();
+    final CompletableFuture<OracleState> state = new CompletableFuture<>();
+
+    Waiter(int count, long deadlineNanos, List<String> traces) {
+      this.count = count;
+      this.deadlineNanos = deadlineNanos;
+      this.traces = traces;
+    }
+
+    void complete(long first, OracleState response) {
+      if (count == 0) {
+        state.complete(response);
+      } else {
+        block.complete(new RevisionBlock(first, first + count - 1, response));
+      }
+    }
+
+    void fail(PlacementException failure) {
+      state.completeExceptionally(failure);
+      block.completeExceptionally(failure);
     }
   }
 }

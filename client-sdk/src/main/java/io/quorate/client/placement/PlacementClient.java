@@ -47,7 +47,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,22 +95,22 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Returns the client for administrative requests: placement changes, drains, explanations. */
   public AdminClient admin() {
-    return new AdminClient(new EnvelopeCaller());
+    return new AdminClient(this::request);
   }
 
   /** Returns the client for recovery after a loss that the cluster cannot repair itself. */
   public RecoveryClient recovery() {
-    return new RecoveryClient(new EnvelopeCaller());
+    return new RecoveryClient(this::request);
   }
 
   /** Returns the client that adds and removes placement drivers. */
   public MembersClient group() {
-    return new MembersClient(new EnvelopeCaller());
+    return new MembersClient(this::request);
   }
 
   /** Returns the client for compaction and GC barriers. */
   public HistoryClient history() {
-    return new HistoryClient(new EnvelopeCaller());
+    return new HistoryClient(this::request);
   }
 
   /**
@@ -121,16 +120,15 @@ public final class PlacementClient implements AutoCloseable {
    * @param request without its envelope
    */
   public CompletableFuture<ShowLoadResponse> showLoad(ShowLoadRequest request) {
-    return new EnvelopeCaller()
-        .request(
-            LoadHistoryGrpc.getShowLoadMethod(),
-            envelope -> request.toBuilder().setEnvelope(envelope).build(),
-            ShowLoadResponse::getError);
+    return request(
+        LoadHistoryGrpc.getShowLoadMethod(),
+        envelope -> request.toBuilder().setEnvelope(envelope).build(),
+        ShowLoadResponse::getError);
   }
 
   /** Returns the client for users and roles. */
   public AuthClient auth() {
-    return new AuthClient(new EnvelopeCaller());
+    return new AuthClient(this::request);
   }
 
   /**
@@ -139,19 +137,7 @@ public final class PlacementClient implements AutoCloseable {
    * @hidden
    */
   public NamespaceClient namespaces() {
-    return new NamespaceClient(new EnvelopeCaller());
-  }
-
-  /** Sends requests with the current envelope. */
-  private final class EnvelopeCaller implements AdminClient.LeaderCaller {
-    @Override
-    public <Q, A> CompletableFuture<A> request(
-        MethodDescriptor<Q, A> method,
-        Function<Envelope, Q> request,
-        Function<A, PlacementError> errorOf) {
-      return PlacementClient.this.request(
-          method, () -> request.apply(finder.identity().envelope()), errorOf);
-    }
+    return new NamespaceClient(this::request);
   }
 
   /**
@@ -249,8 +235,8 @@ public final class PlacementClient implements AutoCloseable {
   public CompletableFuture<JoinStoreResponse> joinStore(StoreDescriptor store, Duration waited) {
     return request(
         PlacementServiceGrpc.getJoinStoreMethod(),
-        () -> JoinStoreRequest.newBuilder()
-            .setEnvelope(finder.identity().envelope())
+        envelope -> JoinStoreRequest.newBuilder()
+            .setEnvelope(envelope)
             .setStore(Wire.store(store))
             .setWaitedMs(waited.toMillis())
             .build(),
@@ -325,9 +311,7 @@ public final class PlacementClient implements AutoCloseable {
   public CompletableFuture<ListStoresResponse> stores() {
     return request(
         PlacementServiceGrpc.getListStoresMethod(),
-        () -> ListStoresRequest.newBuilder()
-            .setEnvelope(finder.identity().envelope())
-            .build(),
+        envelope -> ListStoresRequest.newBuilder().setEnvelope(envelope).build(),
         ListStoresResponse::getError);
   }
 
@@ -339,8 +323,8 @@ public final class PlacementClient implements AutoCloseable {
   public CompletableFuture<Long> allocateIds(int count) {
     return request(
             PlacementServiceGrpc.getAllocateIdsMethod(),
-            () -> AllocateIdsRequest.newBuilder()
-                .setEnvelope(finder.identity().envelope())
+            envelope -> AllocateIdsRequest.newBuilder()
+                .setEnvelope(envelope)
                 .setCount(count)
                 .build(),
             AllocateIdsResponse::getError)
@@ -356,8 +340,8 @@ public final class PlacementClient implements AutoCloseable {
   public CompletableFuture<List<NewRegionIds>> askSplit(RegionDescriptor region, int count) {
     return request(
             PlacementServiceGrpc.getAskSplitMethod(),
-            () -> AskSplitRequest.newBuilder()
-                .setEnvelope(finder.identity().envelope())
+            envelope -> AskSplitRequest.newBuilder()
+                .setEnvelope(envelope)
                 .setRegion(Wire.region(region))
                 .setCount(count)
                 .build(),
@@ -463,7 +447,7 @@ public final class PlacementClient implements AutoCloseable {
   private CompletableFuture<LookupRegionsResponse> send(LookupRegionsRequest.Builder request) {
     return request(
             PlacementServiceGrpc.getLookupRegionsMethod(),
-            () -> request.setEnvelope(finder.identity().envelope()).build(),
+            envelope -> request.setEnvelope(envelope).build(),
             LookupRegionsResponse::getError)
         .thenApply(response -> {
           limits(response).ifPresent(reported -> knownLimits = reported);
@@ -475,9 +459,19 @@ public final class PlacementClient implements AutoCloseable {
     return send(request).thenApply(RegionListing::of);
   }
 
+  /** Sends a request. Each attempt has the current envelope. */
   private <Q, A> CompletableFuture<A> request(
-      MethodDescriptor<Q, A> method, Supplier<Q> request, Function<A, PlacementError> errorOf) {
-    LeaderCall<Q, A> call = new LeaderCall<>(finder, config, loop, open, method, request, errorOf);
+      MethodDescriptor<Q, A> method,
+      Function<Envelope, Q> request,
+      Function<A, PlacementError> errorOf) {
+    LeaderCall<Q, A> call = new LeaderCall<>(
+        finder,
+        config,
+        loop,
+        open,
+        method,
+        () -> request.apply(finder.identity().envelope()),
+        errorOf);
     onLoop(call::start, call.result());
     return call.result();
   }

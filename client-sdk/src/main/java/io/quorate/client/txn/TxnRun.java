@@ -60,14 +60,6 @@ final class TxnRun {
    *
    * @param direct results of plain reads by position of the operation
    * @param revision revision of the writes
-   */
-  static Ran run(TxnPath path, StartState state, Map<Integer, RangeResult> direct, long revision) {
-    return run(path, state, direct, revision, Map.of(), () -> Bytes.EMPTY);
-  }
-
-  /**
-   * Same, for a path with updates or an append.
-   *
    * @param updated the versions that blind updates have written
    * @param ids returns unique bytes
    */
