@@ -88,15 +88,6 @@ public final class ChangeSinkLoop {
       ChangeSink sink,
       ChangeSinkOptions options,
       Consumer<IOException> onRetry,
-      Backoff backoff) {
-    this(opener, sink, options, onRetry, backoff, GRACE);
-  }
-
-  ChangeSinkLoop(
-      Function<Optional<Checkpoint>, ChangeSource> opener,
-      ChangeSink sink,
-      ChangeSinkOptions options,
-      Consumer<IOException> onRetry,
       Backoff backoff,
       Duration feedTimeout) {
     this.feedTimeout = feedTimeout;

@@ -131,7 +131,12 @@ class ChangeSinkLoopTest {
 
   private static ChangeSinkLoop loop(ScriptedSink sink, ChangeSinkOptions options) {
     return new ChangeSinkLoop(
-        start -> new ScriptedFeed(sink, start), sink, options, failure -> {}, new Backoff(1, 1));
+        start -> new ScriptedFeed(sink, start),
+        sink,
+        options,
+        failure -> {},
+        new Backoff(1, 1),
+        Duration.ofMinutes(1));
   }
 
   private static Long[] all() {
@@ -223,7 +228,8 @@ class ChangeSinkLoopTest {
             sink,
             OPTIONS.withCopyOnly(true),
             retries::add,
-            new Backoff(1, 1))
+            new Backoff(1, 1),
+            Duration.ofMinutes(1))
         .run();
     assertThat(sink.checkpoint).contains(Checkpoint.after(COPY));
   }

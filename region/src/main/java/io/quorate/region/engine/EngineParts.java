@@ -47,16 +47,6 @@ public record EngineParts(
     this(raft, oracle, permissions, listener, applyHook, metrics, space, RequestMemory.ofHeap());
   }
 
-  /** Creates the dependencies without hooks, with accounts of their own. */
-  public EngineParts(
-      Function<RaftDatabase, RaftHost> raft,
-      LongFunction<Oracle> oracle,
-      RegionListener listener,
-      MeterRegistry metrics,
-      SpaceGate space) {
-    this(raft, oracle, listener, metrics, space, RequestMemory.ofHeap());
-  }
-
   /** Creates the dependencies without hooks. */
   public EngineParts(
       Function<RaftDatabase, RaftHost> raft,

@@ -54,14 +54,6 @@ public final class PendingVersions implements VersionSource {
     deletions.add(deletion);
   }
 
-  /**
-   * Returns the bulk deletions in the order in which they were added. Their position is their
-   * number.
-   */
-  public List<BulkDeletion> deletions() {
-    return Collections.unmodifiableList(deletions);
-  }
-
   /** Returns the keys of the added versions. */
   public Set<Bytes> keys() {
     return Collections.unmodifiableSet(byKey.keySet());

@@ -51,42 +51,6 @@ public record StoreServices(
     WriteThrottle throttle,
     BackgroundBudget background,
     ActiveRegions active) {
-  /** Creates services with a new budget for background work. */
-  public StoreServices(
-      RegionHostConfig config,
-      MoveLimits moves,
-      Oracle oracle,
-      PermissionHook permissions,
-      Executor regionThreads,
-      Executor readerThreads,
-      Executor scanThreads,
-      LongSupplier clock,
-      Alarm alarm,
-      RegionListener listener,
-      SharedLeaseContext leases,
-      ResolvedRevisionLoop resolved,
-      SpaceGate space,
-      BatchCounter readRounds,
-      WriteThrottle throttle) {
-    this(
-        config,
-        moves,
-        oracle,
-        permissions,
-        regionThreads,
-        readerThreads,
-        scanThreads,
-        clock,
-        alarm,
-        listener,
-        leases,
-        resolved,
-        space,
-        readRounds,
-        throttle,
-        new BackgroundBudget(),
-        new ActiveRegions());
-  }
 
   /** Creates services that never delay writes. */
   public StoreServices(

@@ -31,11 +31,7 @@ final class ChangeRecord {
    * @param replaced position of the live version that the change replaced: {@link #NOTHING} if
    *     there was none, empty if it is not recorded
    */
-  record Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {
-    Change(Bytes key, boolean delete) {
-      this(key, delete, Optional.empty());
-    }
-  }
+  record Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {}
 
   static byte[] key(RegionId region, long revision, int sub) {
     return new ByteWriter(20)

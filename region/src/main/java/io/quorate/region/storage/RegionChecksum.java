@@ -15,7 +15,6 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.dedupe.DedupeStore;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -77,14 +76,9 @@ public final class RegionChecksum implements AutoCloseable {
   }
 
   /**
-   * Compares the replica's index of newest versions with these. Returns a key for which they
-   * differ.
+   * Compares the replica's index of newest versions with these. Returns the first keys for which
+   * they differ, at most {@link HeadCheck#MAX_KEYS}.
    */
-  public Optional<Bytes> checkIndex() {
-    return wronglyIndexedKeys().stream().findFirst();
-  }
-
-  /** Returns the first keys for which the index differs, at most {@link HeadCheck#MAX_KEYS}. */
   public List<Bytes> wronglyIndexedKeys() {
     try {
       return store.database().heads() == null

@@ -4,6 +4,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.memory.RequestMemory;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -78,7 +79,8 @@ final class RegionCluster implements AutoCloseable {
             highest -> oracle,
             new Silent(),
             new SimpleMeterRegistry(),
-            new SpaceGate()));
+            new SpaceGate(),
+            RequestMemory.ofHeap()));
     try {
       Server server = NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.getOrDefault(id, 0)))

@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import com.google.protobuf.ByteString;
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -120,7 +121,9 @@ final class LoneRegion implements AutoCloseable {
         new ResolvedRevisionLoop(oracle, SimRegions.noFollowers()),
         new SpaceGate(),
         new BatchCounter(),
-        throttle);
+        throttle,
+        new BackgroundBudget(),
+        new ActiveRegions());
   }
 
   @Override

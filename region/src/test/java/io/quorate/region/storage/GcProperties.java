@@ -321,7 +321,7 @@ final class GcProperties {
             .isEqualTo(kept.isEmpty() ? Version.NONE : kept.get(kept.size() - 1).orAbsent());
       }
       try (RegionChecksum checksum = part.region.sum(1, 0)) {
-        assertThat(checksum.checkIndex()).isEmpty();
+        assertThat(checksum.wronglyIndexedKeys()).isEmpty();
       }
     }
 

@@ -354,7 +354,7 @@ final class RegionSamples {
         bytes -> VersionRecord.decode(key, bytes, true));
     add(
         "change",
-        new ChangeRecord.Change(KEY, false),
+        new ChangeRecord.Change(KEY, false, Optional.empty()),
         change -> ChangeRecord.encode(new Mutation(change.key(), VERSION, REQUEST)),
         ChangeRecord::decode);
     add(

@@ -454,7 +454,7 @@ class WholeRangesTest {
         .db()
         .delete(store.store().database().family(StoreDatabase.HEADS), HeadIndex.storageKey(key(3)));
     try (RegionChecksum checksum = region.sum(1, 0)) {
-      assertThat(checksum.checkIndex()).contains(key(3));
+      assertThat(checksum.wronglyIndexedKeys()).startsWith(key(3));
     }
   }
 }
