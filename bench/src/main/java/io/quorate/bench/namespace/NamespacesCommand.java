@@ -1,6 +1,9 @@
 package io.quorate.bench.namespace;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.generator.ProcessCost;
@@ -17,7 +20,9 @@ import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthenticateRequest;
+import io.quorate.soak.etcd.EtcdCalls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -81,6 +87,7 @@ public final class NamespacesCommand implements Callable<Integer> {
   String step = "";
 
   private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.named("client"));
+  private final List<ManagedChannel> channels = new ArrayList<>();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -160,17 +167,17 @@ public final class NamespacesCommand implements Callable<Integer> {
   /** Keeps 50 watches and two puts a second on each port, by etcd's API. */
   private void busy() throws InterruptedException {
     List<String> keys = IntStream.range(0, WATCHES).mapToObj(i -> "key/" + i).toList();
-    List<EtcdTenant> tenants =
-        IntStream.range(0, count).mapToObj(i -> new EtcdTenant(firstPort + i)).toList();
+    List<EtcdCalls> tenants = IntStream.range(0, count).mapToObj(this::connect).toList();
+    LongAdder events = new LongAdder();
     try {
-      tenants.forEach(tenant -> tenant.watch(keys));
+      tenants.forEach(tenant -> tenant.countEvents(keys, events));
       LoadGenerator writers = new LoadGenerator(count)
           .start(
               Schedule.atRate(2.0 * count),
               blocking(number ->
                   tenants.get(number % count).put(keys.get(number / count % WATCHES), SMALL)));
       TimeUnit.SECONDS.sleep(seconds);
-      long events = tenants.stream().mapToLong(EtcdTenant::events).sum();
+      long before = events.sum();
       LoadResult puts = measure(writers);
       writers.stop();
       ProcessCost cost = puts.servers();
@@ -181,10 +188,21 @@ public final class NamespacesCommand implements Callable<Integer> {
           cost.cpuMillis() / 1e3 / seconds,
           cost.residentBytes() >> 20,
           describe(puts.latency(), puts.errors()),
-          tenants.stream().mapToLong(EtcdTenant::events).sum() - events);
+          events.sum() - before);
     } finally {
-      tenants.forEach(EtcdTenant::close);
+      channels.forEach(ManagedChannel::shutdownNow);
     }
+  }
+
+  /** Connects to the port of a namespace, which need not be open yet. */
+  private EtcdCalls connect(int namespace) {
+    ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+            "127.0.0.1", firstPort + namespace, InsecureChannelCredentials.create())
+        .directExecutor()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build();
+    channels.add(channel);
+    return new EtcdCalls(channel, Duration.ofMinutes(1), /* waitsForPort= */ true);
   }
 
   /** Fills a quota of 64 MiB at 1 MiB/s in the first namespace, and empties it. */
@@ -244,11 +262,12 @@ public final class NamespacesCommand implements Callable<Integer> {
         .setPassword("secret")
         .build();
     try (QuorateClient operator = target.open();
-        Session session = operator.namespace(name(1)).blocking().leases().session(5);
-        EtcdTenant noisy = new EtcdTenant(firstPort);
-        EtcdTenant neighbour = new EtcdTenant(firstPort + 1)) {
+        Session session = operator.namespace(name(1)).blocking().leases().session(5)) {
+      EtcdCalls noisy = connect(0);
+      EtcdCalls neighbour = connect(1);
       IntStream.range(0, 100).forEach(i -> noisy.put("large/" + i, large));
-      List<Runnable> requests = List.of(() -> neighbour.put("k", SMALL), neighbour::readAll);
+      List<Runnable> requests =
+          List.of(() -> neighbour.put("k", SMALL), () -> neighbour.readAll(/* keysOnly= */ false));
       LoadGenerator light = new LoadGenerator(4)
           .start(
               Schedule.atRate(100), blocking(number -> requests.get(number % 2).run()));
@@ -256,7 +275,7 @@ public final class NamespacesCommand implements Callable<Integer> {
       LoadResult quiet = measure(light);
       System.out.println("quiet: " + describe(quiet.latency(), quiet.errors()));
       long quietErrors = light.errors();
-      flood("ranges of 100 MB", 2, number -> noisy.readAll(), light);
+      flood("ranges of 100 MB", 2, number -> noisy.readAll(/* keysOnly= */ false), light);
       flood("logins", 32, number -> noisy.call(AuthGrpc.getAuthenticateMethod(), login), light);
       flood("puts of 1 MB", 64, number -> noisy.put("large/" + number % 100, large), light);
       flood("expiring leases", 64, number -> noisy.grant(2), light);
@@ -274,6 +293,8 @@ public final class NamespacesCommand implements Callable<Integer> {
             failed + " requests of the light client failed during and between the floods");
       }
       return failed == 0 ? 0 : 1;
+    } finally {
+      channels.forEach(ManagedChannel::shutdownNow);
     }
   }
 

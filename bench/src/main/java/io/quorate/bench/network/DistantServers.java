@@ -5,8 +5,10 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.soak.etcd.EtcdCalls;
 import io.quorate.soak.network.FaultyNetwork;
 import io.quorate.soak.network.Link;
+import io.quorate.soak.time.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,6 +31,7 @@ final class DistantServers implements AutoCloseable {
   static final int COUNT = 3;
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The source of all connections between members of etcd, which use no proxy on the loopback
@@ -105,7 +108,7 @@ final class DistantServers implements AutoCloseable {
       await("the servers serve", () -> {
         try {
           channel.resetConnectBackoff();
-          return new EtcdCalls(channel).put("ready") > 0;
+          return new EtcdCalls(channel, REQUEST_TIMEOUT).put("ready") > 0;
         } catch (StatusRuntimeException notYet) {
           return false;
         }
@@ -120,7 +123,7 @@ final class DistantServers implements AutoCloseable {
         throw new IllegalStateException(
             "a server has stopped, or the time is over, before " + what + lastLogLines());
       }
-      EtcdCalls.pause(POLL);
+      Waits.pause(POLL);
     }
   }
 
@@ -148,7 +151,7 @@ final class DistantServers implements AutoCloseable {
   }
 
   EtcdCalls at(int server) {
-    return new EtcdCalls(channels.get(server));
+    return new EtcdCalls(channels.get(server), REQUEST_TIMEOUT);
   }
 
   String address(int server) {

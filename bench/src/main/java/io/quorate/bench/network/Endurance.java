@@ -1,6 +1,8 @@
 package io.quorate.bench.network;
 
 import io.grpc.StatusRuntimeException;
+import io.quorate.soak.etcd.EtcdCalls;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +52,7 @@ final class Endurance {
         lostLeases.increment();
         return;
       }
-      EtcdCalls.pause(KEEP_ALIVE_PAUSE);
+      Waits.pause(KEEP_ALIVE_PAUSE);
     }
   }
 

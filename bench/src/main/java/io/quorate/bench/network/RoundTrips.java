@@ -2,6 +2,7 @@ package io.quorate.bench.network;
 
 import io.grpc.Context;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.soak.etcd.EtcdCalls;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Iterator;

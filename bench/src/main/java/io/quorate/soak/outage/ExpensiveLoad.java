@@ -2,6 +2,8 @@ package io.quorate.soak.outage;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
+import io.quorate.soak.etcd.EtcdCalls;
 import io.quorate.soak.load.RepeatedSteps;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ExpensiveLoad implements AutoCloseable {
   private static final int RESPONSE_BYTES_MAX = 256 << 20;
+  private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RANGE_PAUSE = Duration.ofSeconds(2);
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
   private static final Duration JSON_PAUSE = Duration.ofSeconds(1);
@@ -27,11 +30,10 @@ public final class ExpensiveLoad implements AutoCloseable {
   ExpensiveLoad(List<String> storeAddresses, OutageSoakLoop.Pace pace) {
     this.channels = storeAddresses.stream().map(ExpensiveLoad::open).toList();
     this.storm = new PutStorm(channels, counts);
-    LargeRangeClient ranges = new LargeRangeClient(channels, counts);
+
     for (int reader = 0; reader < pace.readers(); reader++) {
       int first = reader;
-      steps.start(
-          "large-ranges-" + reader, RANGE_PAUSE, iteration -> ranges.step(first + iteration));
+      steps.start("large-ranges-" + reader, RANGE_PAUSE, iteration -> readAll(first + iteration));
     }
     StalledWatchers watchers = new StalledWatchers(channels, pace.watchers(), counts);
     steps.start("stalled-watchers", WATCH_PAUSE, watchers::step);
@@ -48,6 +50,20 @@ public final class ExpensiveLoad implements AutoCloseable {
         .keepAliveTimeout(5, TimeUnit.SECONDS)
         .maxInboundMessageSize(RESPONSE_BYTES_MAX)
         .build();
+  }
+
+  /**
+   * Reads all keys from the store of that iteration. Every fourth request also reads the values.
+   */
+  private void readAll(int iteration) {
+    EtcdCalls store = new EtcdCalls(channels.get(iteration % channels.size()), RANGE_TIMEOUT);
+    try {
+      counts.add(
+          "large_range_keys", store.readAll(/* keysOnly= */ iteration % 4 != 0).getKvsCount());
+      counts.add("large_ranges", 1);
+    } catch (StatusRuntimeException e) {
+      counts.failed("large_ranges", e.getStatus());
+    }
   }
 
   /** Stops the requests. The watches stay open until {@link #close}. */
