@@ -1,6 +1,5 @@
 package io.quorate.client.transport;
 
-import io.quorate.concurrent.Futures;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -13,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
+import io.quorate.concurrent.Futures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -93,7 +93,11 @@ final class TokenCalls implements ClientInterceptor {
               .withCause(failure));
         }
       };
-      if (token.isDone()) {Futures.onComplete(token, then);} else {Futures.onComplete(token, loop, then);}
+      if (token.isDone()) {
+        Futures.onComplete(token, then);
+      } else {
+        Futures.onComplete(token, loop, then);
+      }
     }
   }
 }
