@@ -139,6 +139,12 @@ public final class Protocol {
   /** Feature level from which PD members record the incarnations of each other. */
   public static final int PLACEMENT_INCARNATIONS = 12;
 
+  /**
+   * Feature level from which the region of a dropped namespace passes no record to the neighbour
+   * that takes its range, and regions remove the lease records that they received before.
+   */
+  public static final int DISCARDING_MERGES = 12;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

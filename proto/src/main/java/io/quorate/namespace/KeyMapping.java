@@ -59,8 +59,8 @@ public final class KeyMapping {
   public Bytes visible(Bytes key) {
     if (namespace == NamespaceKeys.DEFAULT) {
       // Before the first namespace, it also has the keys after the boundary. After a drop, it may
-      // end at a later one.
-      return NamespaceKeys.isBoundary(key) ? Bytes.EMPTY : key;
+      // end at a later one, or inside the dropped namespace.
+      return NamespaceKeys.ofKey(key) != NamespaceKeys.DEFAULT ? Bytes.EMPTY : key;
     }
     return range.contains(key) ? key.slice(range.start().length(), key.length()) : Bytes.EMPTY;
   }

@@ -80,7 +80,7 @@ public final class NamespaceKeys {
 
   /** Returns whether this is the last region of {@code default} in a cluster with namespaces. */
   public static boolean endsDefault(KeyRange region) {
-    return isBoundary(region.end()) && of(region) == DEFAULT;
+    return ofKey(region.end()) != DEFAULT && of(region) == DEFAULT;
   }
 
   /**

@@ -55,7 +55,7 @@ final class StoreNamespaces {
     StoreEngine engine = dispatch.engine();
     RequestMemory memory = dispatch.memory();
     OracleClient oracle = placement.oracle();
-    leases = new LeaseReaperLoop(engine, () -> QuorateClient.open(self.get()));
+    leases = new LeaseReaperLoop(engine, oracle::namespaces, () -> QuorateClient.open(self.get()));
     locks = new LockReaperLoop(engine, leases::clients);
     loop = new NamespaceLoop(engine, oracle, leases::clients);
     guards = new NamespaceGuards(guard, dispatch, oracle::namespaces, leases::clients, memory);

@@ -102,6 +102,17 @@ public sealed interface MergeStep extends RegionEntry {
     }
   }
 
+  /**
+   * Commits a merge whose right region belongs to a dropped namespace. The left region gets its
+   * range, and none of its records.
+   */
+  record CommitDiscarding(long generation) implements MergeStep {
+    @Override
+    public Outcome judge(long index, RegionDescriptor region, MergeState state) {
+      return new Commit(generation).judge(index, region, state);
+    }
+  }
+
   /** Aborts the merge in the left region's log. */
   record Abort(long generation) implements MergeStep {
     @Override
@@ -110,6 +121,11 @@ public sealed interface MergeStep extends RegionEntry {
           ? new Outcome.Merge(region, state.aborted(generation))
           : refused("merge " + generation + " is not pending in region " + region.id());
     }
+  }
+
+  /** Returns whether this is one of the two kinds of commit. */
+  default boolean commits() {
+    return this instanceof Commit || this instanceof CommitDiscarding;
   }
 
   private static Outcome refused(String reason) {

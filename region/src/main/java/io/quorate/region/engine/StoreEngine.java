@@ -78,6 +78,10 @@ public final class StoreEngine implements AutoCloseable {
   private final GcLoop history;
   private final ThrottleLoop throttle;
   private final MergeLoop merges;
+
+  /** The feature level from heartbeats. A store without writes hears nothing from the oracle. */
+  private volatile long formatLevel;
+
   private final MergedRegions merged = new MergedRegions();
   private final RegionCreator creator;
   private final WatchFactory watchFactory;
@@ -107,7 +111,7 @@ public final class StoreEngine implements AutoCloseable {
     SplitElectionMetrics leaders =
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
     this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
-    StoreMerges replicas = new StoreMerges(self, hosts, raft, database);
+    StoreMerges replicas = new StoreMerges(self, hosts, raft, database, this::featureLevel);
     this.merges = new MergeLoop(replicas, config.merges(), threads.merges(), System::nanoTime);
     this.life = new ReplicaLifecycle(
         config.moves(),
@@ -449,7 +453,7 @@ public final class StoreEngine implements AutoCloseable {
 
   /** Returns the cluster's feature level, as far as this store knows. */
   public long featureLevel() {
-    return services.oracle().newestKnown().featureLevel();
+    return Math.max(formatLevel, services.oracle().newestKnown().featureLevel());
   }
 
   /** Rounds of reads that shared a confirmation of leadership, and the reads in them. */
@@ -461,6 +465,7 @@ public final class StoreEngine implements AutoCloseable {
    * Starts to use the stored formats that the cluster's feature level allows. Blocks on disk I/O.
    */
   public void useFormatsOf(long featureLevel) {
+    formatLevel = featureLevel;
     if (featureLevel >= Protocol.SEGMENTED_LOG) {
       database.useSegments();
     }

@@ -9,10 +9,15 @@ import io.quorate.region.serve.RegionHost;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Gives merges access to the regions of this store and to other stores. Thread-safe. */
 record StoreMerges(
-    StoreId self, Map<RegionId, RegionHost> hosts, RaftHost raft, RaftDatabase database)
+    StoreId self,
+    Map<RegionId, RegionHost> hosts,
+    RaftHost raft,
+    RaftDatabase database,
+    LongSupplier level)
     implements MergeLoop.StoreContext {
   @Override
   public Collection<RegionHost> regions() {
@@ -32,5 +37,10 @@ record StoreMerges(
   @Override
   public void sync() {
     database.sync();
+  }
+
+  @Override
+  public long featureLevel() {
+    return level.getAsLong();
   }
 }

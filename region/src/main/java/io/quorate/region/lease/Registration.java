@@ -19,6 +19,12 @@ public record Registration(long lease, long grantRevision, long revokedAt, KeyRa
   /** {@link #revokedAt} while the keys are not deleted yet. No GC safe point passes it. */
   private static final long CLOSED = Long.MAX_VALUE;
 
+  /**
+   * Marks a region that is known to have no registration of another namespace. No lease has the id
+   * 0. As an end record that never expires, it is part of snapshots and of all parts of a split.
+   */
+  public static final Registration REPAIRED = closed(0, 0);
+
   /** Returns the end record of a lease whose keys still exist. */
   public static Registration closed(long lease, long grantRevision) {
     return new Registration(lease, grantRevision, CLOSED, KeyRanges.NONE);

@@ -3,10 +3,12 @@ package io.quorate.region.merge;
 import io.quorate.concurrent.Futures;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Peer;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.MergeStep;
 import java.util.Collection;
@@ -49,6 +51,11 @@ public final class MergeLoop {
 
     /** Makes everything written so far durable. Blocks on disk I/O. */
     void sync();
+
+    /** Returns the cluster's feature level, as far as this store knows it. */
+    default long featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
   }
 
   private final StoreContext storeContext;
@@ -197,7 +204,7 @@ public final class MergeLoop {
           request(id, progress, move);
         }
       }
-      case COMMIT -> propose(left, new MergeStep.Commit(merge.generation()));
+      case COMMIT -> propose(left, commit(left.descriptor(), merge));
       case ABORT -> propose(left, new MergeStep.Abort(merge.generation()));
     }
   }
@@ -236,7 +243,7 @@ public final class MergeLoop {
             if (failure != null) {
               LOG.info(
                   "merge step failed: region={} step={} cause={}", id, step, failure.getMessage());
-            } else if (step instanceof MergeStep.Abort || step instanceof MergeStep.Commit) {
+            } else if (step instanceof MergeStep.Abort || step.commits()) {
               decided(region, done.state());
             }
           }));
@@ -369,5 +376,16 @@ public final class MergeLoop {
       storeContext.sync();
     }
     return started && frozen;
+  }
+
+  /** Returns the step that ends a confirmed merge. */
+  private MergeStep commit(RegionDescriptor left, MergeState.Pending merge) {
+    if (NamespaceKeys.mayMerge(left.range(), merge.right().range())) {
+      return new MergeStep.Commit(merge.generation());
+    }
+    // An older PD has ordered it. An ordinary commit would mix the leases of two namespaces.
+    return storeContext.featureLevel() < Protocol.DISCARDING_MERGES
+        ? new MergeStep.Abort(merge.generation())
+        : new MergeStep.CommitDiscarding(merge.generation());
   }
 }

@@ -8,11 +8,13 @@ import io.quorate.model.RegionError;
 import io.quorate.model.StoreId;
 import io.quorate.proto.Response;
 import io.quorate.raft.Leadership;
+import io.quorate.raft.LogException;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.mailbox.BlockingMode;
 import io.quorate.raft.mailbox.Mailbox;
+import io.quorate.region.command.Command;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.MergeStep;
@@ -34,6 +36,7 @@ import io.quorate.region.serve.call.RegionErrorFactory;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.lease.LeaseLoop;
+import io.quorate.region.serve.lease.LeaseRepair;
 import io.quorate.region.serve.txn.TxnLoop;
 import io.quorate.region.serve.watch.Resolver;
 import io.quorate.region.serve.watch.WatchAdmission;
@@ -335,8 +338,35 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return paths.leases();
   }
 
+  /** Starts an attempt to repair the region's leases. */
+  public LeaseRepair leaseRepair() {
+    return new LeaseRepair(
+        machine.store(),
+        this::propose,
+        services.leases(),
+        new BackgroundPacer(services.background())::pauseIfDue);
+  }
+
+  /** Proposes a command of the store itself, in order with those of clients. */
+  public CompletableFuture<Response> propose(Command command) {
+    return pending.run(done -> {
+      if (context.term() == 0) {
+        done.completeExceptionally(
+            new LogException(LogException.Kind.NOT_LEADER, "this replica is not the leader"));
+      } else {
+        paths.commands().submit(command, done::complete);
+      }
+    });
+  }
+
+  /** Returns the whole record of a lease that the region owns. Blocks on disk I/O. */
+  public Optional<LeaseRecord> storedLease(long lease) {
+    return Optional.ofNullable(machine.store().leases().home(lease));
+  }
+
   /**
    * Returns the revoked leases that wait for {@link #finishRevoke}, if this replica is the leader.
+   * Only {@link #storedLease} has their key ranges.
    */
   public List<LeaseRecord> revoking() {
     return paths.leases().revoking();

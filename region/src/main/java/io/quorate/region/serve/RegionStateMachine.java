@@ -340,9 +340,9 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     if (step instanceof MergeStep.Freeze) {
       done.state().frozen().ifPresent(by -> mergeListener.frozen(done.region().id(), by));
     }
-    if (step instanceof MergeStep.Commit commit
+    if (step.commits()
         && done.state()
-            .decision(commit.generation())
+            .decision(before.pending().orElseThrow().generation())
             .filter(MergeState.Decision::committed)
             .isPresent()) {
       RegionDescriptor right = before.pending().orElseThrow().right();

@@ -42,6 +42,7 @@ final class RequestPaths {
   private final WriteLoop writes;
   private final ReadLoop reads;
   private final Handover handover;
+  private final InternalCommands commands;
   private final LeaseLoop leases;
   private final LeaseHandover leaseHandover;
   private final LeaseRegistrar registrar;
@@ -73,7 +74,7 @@ final class RequestPaths {
     this.handover = new Handover(context, raft, services.moves().handoverPause().toNanos());
     this.watches = watches.apply(inFlight);
     DeletionAdmission space = new DeletionAdmission(context, services.space().deletions());
-    InternalCommands commands = new InternalCommands(
+    this.commands = new InternalCommands(
         context, space.before(writes), services.leases().config().callTimeout());
     BackgroundSlots slots = new BackgroundSlots(context, services.background(), services.alarm());
     this.leases = new LeaseLoop(context, services.leases(), commands, slots);
@@ -145,6 +146,10 @@ final class RequestPaths {
 
   LeaseLoop leases() {
     return leases;
+  }
+
+  InternalCommands commands() {
+    return commands;
   }
 
   KeyExpirer expirer() {

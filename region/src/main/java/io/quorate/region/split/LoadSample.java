@@ -1,5 +1,6 @@
 package io.quorate.region.split;
 
+import io.quorate.model.Borders;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,9 @@ public final class LoadSample {
   /** Stores the range of the request that was counted last. */
   public void keep(int place, KeyRange requestedRange) {
     if (place < samples.size()) {
-      samples.set(place, requestedRange);
+      samples.set(place, Borders.widen(requestedRange));
     } else {
-      samples.add(requestedRange);
+      samples.add(Borders.widen(requestedRange));
     }
   }
 

@@ -20,6 +20,12 @@ public record KeySizeHistogram(
   /** Maximum number of marks. A split key is accurate to about a thousandth of the region. */
   public static final int MAX_MARKS = 2048;
 
+  /** Size of the marks' keys from which there are fewer marks. */
+  private static final int MAX_MARK_BYTES = 512 << 10;
+
+  /** So many marks are needed to find the middle, however long their keys are. */
+  private static final int MIN_MARKS = 4;
+
   /**
    * A key with the amount of data before it.
    *
@@ -39,6 +45,7 @@ public record KeySizeHistogram(
    */
   public static final class Builder {
     private final List<Mark> marks = new ArrayList<>();
+    private long markBytes;
     private long versions;
     private long storedBytes;
     private long bytes;
@@ -52,8 +59,10 @@ public record KeySizeHistogram(
     /** Starts a key. The following versions belong to it. */
     public void key(Supplier<Bytes> key, boolean live) {
       if (bytes >= next) {
-        marks.add(new Mark(key.get(), bytes, keys));
-        if (marks.size() >= MAX_MARKS) {
+        Mark mark = new Mark(key.get(), bytes, keys);
+        marks.add(mark);
+        markBytes += mark.key().length();
+        if (marks.size() >= MAX_MARKS || (markBytes > MAX_MARK_BYTES && marks.size() > MIN_MARKS)) {
           thin();
         }
         next = bytes + distance;
@@ -65,7 +74,7 @@ public record KeySizeHistogram(
     }
 
     private void thin() {
-      distance = Math.max(2 * distance, 2 * bytes / MAX_MARKS);
+      distance = Math.max(2 * distance, 2 * bytes / marks.size());
       List<Mark> kept = new ArrayList<>(MAX_MARKS / 2);
       long from = distance;
       for (Mark mark : marks) {
@@ -76,6 +85,7 @@ public record KeySizeHistogram(
       }
       marks.clear();
       marks.addAll(kept);
+      markBytes = kept.stream().mapToLong(mark -> mark.key().length()).sum();
     }
 
     public void version(long size) {

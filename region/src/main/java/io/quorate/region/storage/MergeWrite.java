@@ -35,13 +35,17 @@ final class MergeWrite {
   private final RegionStore.State before;
   private final RegionDescriptor whole;
   private final MergeState.Pending merge;
+  private final boolean discards;
 
+  /** @param discards whether the left region keeps its records as they are */
   MergeWrite(
       SharedStore store,
       ReplicaIndex heads,
       RegionStore.State before,
       RegionDescriptor whole,
-      MergeState.Pending merge) {
+      MergeState.Pending merge,
+      boolean discards) {
+    this.discards = discards;
     this.store = store;
     this.heads = heads;
     this.before = before;
@@ -79,8 +83,8 @@ final class MergeWrite {
     MergeState after = before.merge().committed(merge.generation(), merge.right(), rights);
     RegionMeta.Position position = new RegionMeta.Position(
         index, term, Math.max(before.position().lastRevision(), right.lastRevision()));
-    // The empty region of a dropped namespace must not end the history of the neighbour that takes
-    // it.
+    // Before feature level 12 an ordinary commit merged the regions of dropped namespaces. Such an
+    // entry must still have the effect that it had on the other replicas.
     boolean dropped = !NamespaceKeys.mayMerge(whole.range(), here.range());
     long gcSafePoint = Math.max(before.gcSafePoint(), dropped ? 0 : right.gcSafePoint());
     MergedRegionRecords.Sides sides = new MergedRegionRecords.Sides(
@@ -94,7 +98,9 @@ final class MergeWrite {
       store.database().putMeta(batch, RegionMeta.DESCRIPTOR, left, RegionMeta.descriptor(whole));
       store.database().putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
       store.database().putMeta(batch, RegionMeta.MERGE, left, MergeRecord.encode(after));
-      MergedRegionRecords.unite(batch, sides);
+      if (!discards) {
+        MergedRegionRecords.unite(batch, sides);
+      }
       if (right.index().stage().compareTo(heads.stage()) < 0) {
         heads.setStage(right.index().stage());
         ReplicaIndex.record(store, batch, left, heads.stage());
@@ -116,7 +122,8 @@ final class MergeWrite {
         LockTable.of(Stream.concat(
                 before.locks().part(before.descriptor().range()).stream(),
                 right.state().locks().part(here.range()).stream()
-                    .filter(change -> !dropped || change instanceof LockChange.MinStart))
+                    .filter(
+                        change -> !dropped || (!discards && change instanceof LockChange.MinStart)))
             .toList()));
   }
 

@@ -13,7 +13,8 @@ import org.rocksdb.WriteBatch;
 /**
  * Combines the records of two merged regions, except descriptor, position and merge state. This is
  * the complete list of records that a region stores under its own id: every new kind must be added
- * here. Stateless.
+ * here. None of them crosses the border of a namespace, since such a merge combines nothing.
+ * Stateless.
  */
 /*
  * Records stored by key (data, lock, txn, dedupe) stay where they are. The right region's changes remain indexed under

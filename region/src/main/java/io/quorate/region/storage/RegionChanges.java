@@ -144,7 +144,13 @@ public final class RegionChanges {
     }
     if (!done.region().equals(before.descriptor())) {
       MergeState.Pending pending = before.merge().pending().orElseThrow();
-      MergeWrite write = new MergeWrite(store, region.index(), before, done.region(), pending);
+      MergeWrite write = new MergeWrite(
+          store,
+          region.index(),
+          before,
+          done.region(),
+          pending,
+          step instanceof MergeStep.CommitDiscarding);
       // Exclude garbage collection, whose checkpoint must describe either the old region or the
       // merged one.
       synchronized (region.guard().gcLock()) {

@@ -1,5 +1,7 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.Borders;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.StoreDatabase;
@@ -30,7 +32,8 @@ final class SizeScan {
         byte[] place = versions.place();
         long bytes = place.length + (long) versions.recordBytes();
         if (last == null || !VersionKey.sameKey(last, place)) {
-          marks.key(() -> VersionKey.key(place), !VersionKey.isTombstone(place));
+          byte[] before = last;
+          marks.key(() -> border(before, place), !VersionKey.isTombstone(place));
         }
         marks.version(bytes);
         last = place;
@@ -40,5 +43,10 @@ final class SizeScan {
       whole = !versions.isValid();
     }
     return marks.build(whole);
+  }
+
+  private static Bytes border(byte @Nullable [] before, byte[] place) {
+    return Borders.between(
+        before == null ? Bytes.EMPTY : VersionKey.key(before), VersionKey.key(place));
   }
 }

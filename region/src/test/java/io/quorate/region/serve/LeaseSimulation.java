@@ -367,7 +367,10 @@ class LeaseSimulation {
     private void reap() {
       for (int store = 1; store <= 3; store++) {
         for (RegionHost host : cluster.hosts(store)) {
-          for (LeaseRecord lease : host.revoking()) {
+          for (LeaseRecord lease : host.revoking().stream()
+              .flatMap(one -> host.storedLease(one.id()).stream())
+              .filter(LeaseRecord::revoking)
+              .toList()) {
             String name = store + "/" + lease.id() + "/" + lease.grantRevision();
             if (reaping.add(name)) {
               deleteKeys(lease, 0, lease.ranges().ranges().get(0).start(), done -> {

@@ -8,8 +8,10 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
+import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
@@ -18,14 +20,20 @@ import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
+import io.quorate.region.command.lease.LeaseKeyCommand;
+import io.quorate.region.lease.Registration;
+import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +127,53 @@ final class MergeWriteTest {
     assertThat(left.newest(N).modRevision()).isEqualTo(11);
     assertThat(right.isWholeSince(before)).as("late readers of the right one").isFalse();
     assertThat(right.isOver()).isTrue();
+  }
+
+  @Test
+  void noRecordOfADroppedNamespaceReachesItsNeighbour() {
+    try (TestStore store = open("tenants")) {
+      RegionStore shop = store.create(LEFT.value(), NamespaceKeys.range(1));
+      RegionStore clone = store.create(RIGHT.value(), NamespaceKeys.range(2));
+      for (RegionStore region : List.of(shop, clone)) {
+        long revision = 10 * region.descriptor().id().value();
+        try (ApplySession session = region.begin()) {
+          Command attach =
+              new LeaseKeyCommand.Attach(1, revision, region.descriptor().range(), revision);
+          session.apply(
+              2,
+              1,
+              LogCommands.of(
+                  region.descriptor().epoch(),
+                  List.of(new LoggedCommand(revision, 1, IdempotencyKey.NONE, attach))));
+          session.commit();
+        }
+      }
+      try (WriteBatch batch = new WriteBatch()) {
+        store.families().putMeta(batch, RegionMeta.MIN_START, RIGHT, RegionMeta.number(77));
+        store.families().write(batch);
+      }
+      List<String> before = ownRecords(store);
+      Registration own = shop.leases().registration(1);
+
+      prepare(shop, clone);
+      freeze(clone);
+      shop.changes().merge(4, 1, new MergeStep.CommitDiscarding(3));
+
+      assertThat(shop.descriptor().range().end()).isEqualTo(NamespaceKeys.prefix(3));
+      assertThat(ownRecords(store)).isEqualTo(before);
+      assertThat(shop.leases().registration(1)).isNotNull().isEqualTo(own);
+      assertThat(store.records(StoreDatabase.LEASE)).hasSize(1);
+    }
+  }
+
+  /** Returns every kind of record of the left region but those that describe the merge itself. */
+  private static List<String> ownRecords(TestStore store) {
+    Set<Byte> ofMerge = Set.of(RegionMeta.DESCRIPTOR, RegionMeta.APPLIED, RegionMeta.MERGE);
+    return IntStream.range(0, 128)
+        .mapToObj(kind -> (byte) kind)
+        .filter(kind -> !ofMerge.contains(kind))
+        .map(kind -> Arrays.toString(store.families().readMeta(kind, LEFT)))
+        .toList();
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.quorate.region.command.Update;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
+import io.quorate.region.command.lease.RepairLeases;
 import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteLockedKeys;
 import io.quorate.region.command.txn.DeleteTxnRecords;
@@ -193,7 +194,11 @@ final class RandomLog {
       case 6, 7 -> new LeaseKeyCommand.DeleteKeys(key, id, grant - random.nextInt(2));
       case 8, 9 ->
         new ExpireKeys(List.of(new ExpireKeys.Expired(key, state.head(key).modRevision())));
-      default -> new LeaseKeyCommand.Attach(id, grant, KeyRange.ALL, revision);
+      default ->
+        random.nextInt(4) > 0
+            ? new LeaseKeyCommand.Attach(id, grant, KeyRange.ALL, revision)
+            : new RepairLeases(
+                List.of(new RepairLeases.Foreign(id, grant)), List.of(key), random.nextInt(2));
     };
   }
 

@@ -46,6 +46,7 @@ import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
+import io.quorate.region.command.lease.RepairLeases;
 import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteLockedKeys;
 import io.quorate.region.command.txn.DeleteTxnRecords;
@@ -302,6 +303,8 @@ final class RegionSamples {
     command("lease-attach", new LeaseKeyCommand.Attach(1, 2, RANGE, 3));
     command("lease-delete-keys", new LeaseKeyCommand.DeleteKeys(KEY, 1, 2));
     command("lease-close", new LeaseKeyCommand.Close(KEY, 1, 2));
+    command(
+        "lease-repair", new RepairLeases(List.of(new RepairLeases.Foreign(1, 2)), List.of(KEY), 3));
   }
 
   private void transactionCommands() {
@@ -341,6 +344,7 @@ final class RegionSamples {
     entry("merge-freeze", new MergeStep.Freeze(EPOCH, LEFT, 1), ControlCodec::encode);
     entry("merge-thaw", new MergeStep.Thaw(LEFT, 1), ControlCodec::encode);
     entry("merge-commit", new MergeStep.Commit(1), ControlCodec::encode);
+    entry("merge-commit-discarding", new MergeStep.CommitDiscarding(1), ControlCodec::encode);
     entry("merge-abort", new MergeStep.Abort(1), ControlCodec::encode);
   }
 

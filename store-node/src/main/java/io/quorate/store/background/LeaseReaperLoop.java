@@ -1,16 +1,19 @@
 package io.quorate.store.background;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.FairShare;
 import io.quorate.client.NamespaceClients;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeasePeers;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.failure.ClosedException;
+import io.quorate.model.Borders;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.RegionHost;
@@ -40,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseReaperLoop.class);
   private static final int CLOSE_SECONDS = 5;
-  /** Maximum number of concurrent revocations. */
+  /** Maximum number of concurrent revocations, which the namespaces share. */
   private static final int MAX_RUNNING = 256;
   /** Interval of the scans, in addition to those after a wake-up. */
   private static final Duration SCAN_INTERVAL = Duration.ofMillis(250);
@@ -50,6 +53,7 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final StoreEngine engine;
+  private final Supplier<NamespaceTable> namespaces;
   private final Supplier<QuorateClient> opener;
   private final TaskScheduler thread;
   private final TaskScheduler.Task scans;
@@ -62,12 +66,16 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
 
   // Confined to the thread.
   private final Set<Identity> running = new HashSet<>();
+  private final Map<Integer, Integer> runningByNamespace = new HashMap<>();
+  private boolean backlog;
   private final Map<Identity, Long> pausedUntil = new HashMap<>();
 
   /** Unique identity of a lease, since an id can be granted again. */
   private record Identity(long id, long grantRevision) {}
 
-  public LeaseReaperLoop(StoreEngine engine, Supplier<QuorateClient> opener) {
+  public LeaseReaperLoop(
+      StoreEngine engine, Supplier<NamespaceTable> namespaces, Supplier<QuorateClient> opener) {
+    this.namespaces = namespaces;
     this.engine = engine;
     this.opener = opener;
     this.thread = new TaskScheduler("store-" + engine.self() + "-leases");
@@ -95,34 +103,39 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   private void scan() {
     long now = System.nanoTime();
     Set<Identity> seen = new HashSet<>();
+    backlog = false;
     for (RegionHost region : engine.activeLeaders()) {
+      int namespace = NamespaceKeys.of(region.descriptor().range());
       for (LeaseRecord lease : region.revoking()) {
         Identity identity = new Identity(lease.id(), lease.grantRevision());
         seen.add(identity);
         Long until = pausedUntil.get(identity);
-        boolean waits = until != null && now - until < 0;
-        if (!waits && !running.contains(identity) && running.size() < MAX_RUNNING) {
-          begin(region, lease, identity);
+        if ((until != null && now - until < 0) || running.contains(identity)) {
+          continue;
+        }
+        if (FairShare.available(
+                MAX_RUNNING, running.size(), runningByNamespace.getOrDefault(namespace, 0))
+            > 0) {
+          begin(region, namespace, identity);
+        } else {
+          backlog = true;
         }
       }
     }
     pausedUntil.keySet().retainAll(seen);
   }
 
-  private void begin(RegionHost ownerRegion, LeaseRecord lease, Identity identity) {
-    running.add(identity);
-    KeyMapping keys = KeyMapping.of(ownerRegion.descriptor().range());
-    LeasePeers peers = clients().of(keys.namespace()).leasePeers();
-    List<KeyRange> ranges = lease.ranges().ranges().stream().map(keys::visible).toList();
-    CompletableFuture<Long> deletion = engine.featureLevel() >= Protocol.CLOSED_LEASES
-        ? peers.revoke(lease.id(), lease.grantRevision(), ranges, TIMEOUT)
-        : peers.strip(lease.id(), lease.grantRevision(), ranges, TIMEOUT);
+  private void begin(RegionHost ownerRegion, int namespace, Identity lease) {
+    CompletableFuture<?> deletion = deleteKeys(ownerRegion, namespace, lease);
+    running.add(lease);
+    runningByNamespace.merge(namespace, 1, Integer::sum);
     Futures.onComplete(
         deletion,
         (deleted, failure) -> thread.execute(() -> {
-          boolean full = running.size() == MAX_RUNNING;
-          running.remove(identity);
-          pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
+          running.remove(lease);
+          runningByNamespace.computeIfPresent(
+              namespace, (id, count) -> count == 1 ? null : count - 1);
+          pausedUntil.put(lease, System.nanoTime() + PAUSE.toNanos());
           if (failure == null) {
             ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
           } else {
@@ -131,10 +144,33 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
                 Long.toHexString(lease.id()),
                 String.valueOf(failure.getMessage()));
           }
-          if (full) {
+          if (backlog) {
+            backlog = false;
             scans.wake();
           }
         }));
+  }
+
+  private CompletableFuture<?> deleteKeys(RegionHost ownerRegion, int namespace, Identity lease) {
+    if (namespaces.get().isDropped(namespace)) {
+      // All its keys are deleted anyway, and some of its regions may be gone.
+      return CompletableFuture.allOf();
+    }
+    Optional<LeaseRecord> stored = ownerRegion
+        .storedLease(lease.id())
+        .filter(record -> record.grantRevision() == lease.grantRevision());
+    if (stored.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("the lease has left this replica"));
+    }
+    LeasePeers peers = clients().of(namespace).leasePeers();
+    List<KeyRange> ranges = stored.get().ranges().ranges().stream()
+        .map(Borders::widen)
+        .map(new KeyMapping(namespace)::visible)
+        .toList();
+    return engine.featureLevel() >= Protocol.CLOSED_LEASES
+        ? peers.revoke(lease.id(), lease.grantRevision(), ranges, TIMEOUT)
+        : peers.strip(lease.id(), lease.grantRevision(), ranges, TIMEOUT);
   }
 
   @Override

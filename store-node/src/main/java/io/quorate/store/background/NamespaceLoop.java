@@ -37,13 +37,14 @@ import org.slf4j.LoggerFactory;
  * regions, and empties the regions of dropped ones. It keeps nothing on disk: after a crash the
  * next leader of such a region finds what is left.
  *
- * <p>Owner: {@code StoreNode}. Has its own thread, which starts with the first namespace or quota.
+ * <p>Owner: {@code StoreNode}. Has its own threads, which start with the first namespace or quota.
  */
 public final class NamespaceLoop implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceLoop.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration REPAIR_TICK = Duration.ofSeconds(2);
   private static final int LEASES_AT_ONCE = 256;
   private static final int KEYS_ON_FULL_DISK = 16_384;
 
@@ -58,6 +59,7 @@ public final class NamespaceLoop implements AutoCloseable {
   private final Supplier<NamespaceClients> clients;
   private final RegionSizes sizes = new RegionSizes();
   private final TaskScheduler thread;
+  private final TaskScheduler repairThread;
   private final AtomicBoolean started = new AtomicBoolean();
 
   // Confined to the thread.
@@ -70,6 +72,7 @@ public final class NamespaceLoop implements AutoCloseable {
     this.oracle = oracle;
     this.clients = clients;
     this.thread = new TaskScheduler("store-" + engine.self() + "-namespaces");
+    this.repairThread = new TaskScheduler("store-" + engine.self() + "-lease-repair");
   }
 
   /** Requests the namespaces if PD has reported another version. Thread-safe; never blocks. */
@@ -79,6 +82,8 @@ public final class NamespaceLoop implements AutoCloseable {
     }
     if (version > 0 && started.compareAndSet(false, true)) {
       thread.task("work for namespaces", this::tick).every(TICK).wake();
+      LeaseRepairLoop repairs = new LeaseRepairLoop(engine, oracle::namespaces, clients);
+      repairThread.task("repair of leases", repairs::tick).every(REPAIR_TICK);
     }
   }
 
@@ -105,6 +110,17 @@ public final class NamespaceLoop implements AutoCloseable {
     engine.history().targets(gcSafePoints(table));
     sizes.update(led.stream().filter(region -> isMeasured(region, table)).toList(), table);
     emptyDropped(led, table);
+    long newest = newestRevision();
+    if (led.stream()
+        .anyMatch(
+            region -> table.isDropped(namespace(region)) && region.lastRevision() >= newest)) {
+      // Tombstones at the newest revision are not collected, and an idle cluster gets no later one.
+      Futures.ignore(oracle.next(1));
+    }
+  }
+
+  private long newestRevision() {
+    return Math.max(engine.highestRevision(), oracle.newestKnown().revision());
   }
 
   private static boolean isMeasured(RegionHost region, NamespaceTable table) {
@@ -118,7 +134,7 @@ public final class NamespaceLoop implements AutoCloseable {
     table.all().stream()
         .filter(info -> info.getGcSafePoint() > 0)
         .forEach(info -> targets.put(info.getId(), info.getGcSafePoint()));
-    long newest = engine.highestRevision();
+    long newest = newestRevision();
     engine.regions().stream()
         .filter(region -> table.isDropped(namespace(region)))
         .forEach(region -> targets.merge(
@@ -201,7 +217,8 @@ public final class NamespaceLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!thread.interrupt(CLOSE_TIMEOUT)) {
+    boolean repairStopped = repairThread.interrupt(CLOSE_TIMEOUT);
+    if (!thread.interrupt(CLOSE_TIMEOUT) || !repairStopped) {
       throw new IllegalStateException("the scan of a namespace did not stop in time");
     }
   }

@@ -2,13 +2,18 @@ package io.quorate.datamove.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.BlockingClient;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.RegionSpread;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
+import java.util.Collection;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -62,6 +67,53 @@ final class Neighbours {
     }
     operator.namespaces().drop(name).join();
     run.coverage().reached(Coverage.Path.NEIGHBOUR);
+  }
+
+  /**
+   * Clones the keys and leases of the run into the namespace that follows it, splits the clone, and
+   * drops it. Its regions are then merged into the last one of the run.
+   */
+  void cloneAndDrop(Random random) throws InterruptedException {
+    String name = "clone-" + created++;
+    run.history().log("life of " + name);
+    QuorateClient original = run.cluster().client();
+    operator.namespaces().create(name).join();
+    try (QuorateClient clone = operator.namespace(name)) {
+      new RegionSpread(clone.placement())
+          .splitAt(random
+              .ints(1 + random.nextInt(2), 1, Requests.KEYS)
+              .distinct()
+              .sorted()
+              .mapToObj(Requests::key)
+              .toList());
+      for (long lease : original.blocking().leases().list()) {
+        clone.leases().grant(3600, lease).join();
+        fill(clone, lease);
+      }
+    } finally {
+      operator.namespaces().drop(name).join();
+    }
+  }
+
+  /**
+   * Checks that leases with keys in every region outlive the drop of a clone: they accept puts, and
+   * their keys go with them. The cluster must be undisturbed.
+   */
+  void assertLeasesOutliveClone(Workload workload, Random random) throws InterruptedException {
+    BlockingClient original = run.cluster().client().blocking();
+    List<Long> leases = List.of(
+        original.leases().grant(3600).id(), original.leases().grant(3600).id());
+    leases.forEach(lease -> workload.putUnder(lease, random));
+    cloneAndDrop(random);
+    Run.eventually("the regions of dropped namespaces are merged away")
+        .until(() -> IntStream.rangeClosed(1, ModelCluster.STORES)
+            .mapToObj(store -> run.cluster().engine(store).regions())
+            .flatMap(Collection::stream)
+            .map(region -> region.descriptor().range())
+            .allMatch(range -> NamespaceKeys.of(range) <= 1 || NamespaceKeys.isUnused(range)));
+    workload.putUnder(leases.get(0), random);
+    leases.forEach(workload::revoke);
+    run.coverage().reached(Coverage.Path.DROPPED_CLONE);
   }
 
   void assertUnchanged() {

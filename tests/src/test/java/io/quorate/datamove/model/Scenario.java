@@ -116,6 +116,9 @@ final class Scenario {
       }
     }
     recover();
+    if (neighbours.isPresent()) {
+      neighbours.get().assertLeasesOutliveClone(workload, random);
+    }
     awaitExpiries();
     new EveryOperation(run, workload).run();
     long end = touch();
@@ -160,7 +163,10 @@ final class Scenario {
           attempt(() -> hold(run.cluster().client(), WATCH_BARRIER, log.revision()));
         }
         if (round % 3 == 1 && neighbours.isPresent()) {
-          attempt(neighbours.get()::disturb);
+          attempt(
+              random.nextBoolean()
+                  ? neighbours.get()::disturb
+                  : () -> neighbours.get().cloneAndDrop(random));
         }
         if (!actions.isEmpty()) {
           attempt(actions.get(random.nextInt(actions.size())));

@@ -202,17 +202,33 @@ final class Workload {
     if (old != 0 && history.endingLeases.add(old)) {
       try {
         // Other clients continue to put keys under it.
-        client.leases().revoke(old);
-        long after = client.snapshot().revision();
-        history.observe(
-            "keys of revoked lease " + old + " at revision " + after,
-            model ->
-                assertThat(model.range(Requests.ALL, after)).noneMatch(kv -> kv.lease() == old));
+        revoke(old);
+
       } finally {
         leases.set(slot, granted);
       }
     }
     leases.set(slot, granted);
+  }
+
+  void revoke(long lease) {
+    history.endingLeases.add(lease);
+    client.leases().revoke(lease);
+    long after = client.snapshot().revision();
+    history.observe(
+        "keys of revoked lease " + lease + " at revision " + after,
+        model -> assertThat(model.range(Requests.ALL, after)).noneMatch(kv -> kv.lease() == lease));
+  }
+
+  /** Puts a random key and one in the last region under a lease. Both puts must succeed. */
+  void putUnder(long lease, Random random) {
+    for (Bytes key :
+        List.of(Requests.key(random.nextInt(Requests.KEYS)), Bytes.utf8("m/" + lease))) {
+      Put put = new Put(key, Bytes.utf8(UUID.randomUUID().toString()), lease, 0);
+      assertThat(send(new SdkDriver(client), Request.of(put), Run.TIMEOUT))
+          .as("success of %s", put)
+          .isTrue();
+    }
   }
 
   void listLease(long lease) {

@@ -196,8 +196,10 @@ public final class ScheduleHost implements PlacementCommandSource {
         ready ? Planner.plan(view, scheduleConfig, rules, pausedNow()) : List.of();
     if (ready && !pausedNow().contains(MergeChecker.NAME)) {
       planned = Stream.concat(
-              planned.stream(),
-              DroppedRegionChecker.plan(view, scheduleConfig, group.emptiedRegions()).stream())
+              DroppedRegionChecker.plan(view, scheduleConfig, group.emptiedRegions()).stream(),
+              DroppedRegionChecker.withoutBalancing(
+                  planned, view, group.image().namespaces().table())
+                  .stream())
           .toList();
     }
     for (Operator operator : planned) {

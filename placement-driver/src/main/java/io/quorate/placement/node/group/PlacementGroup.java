@@ -112,8 +112,8 @@ public record PlacementGroup(
   public Set<RegionId> emptiedRegions() {
     ClusterImage image = image();
     NamespaceTable table = image.namespaces().table();
-    // An older store would give the neighbour the GC safe point of the dropped namespace.
-    if (image.featureLevel() < Protocol.NAMESPACE_ISOLATION
+    // An older store would give the neighbour the lease records of the dropped namespace.
+    if (image.featureLevel() < Protocol.DISCARDING_MERGES
         || table.lastId() == table.all().size() - 1) {
       return Set.of();
     }

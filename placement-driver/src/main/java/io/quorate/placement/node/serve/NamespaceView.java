@@ -66,8 +66,8 @@ final class NamespaceView {
   private LookupRegionsResponse lookup(KeyRange range, int limit, boolean all) {
     boolean mapped = !isDefault()
         || group.registry().regions(KeyRange.of(NamespaceKeys.RESERVED, Bytes.EMPTY), 2).stream()
-            .anyMatch(
-                region -> NamespaceKeys.isBoundary(region.descriptor().range().end()));
+            .anyMatch(region ->
+                NamespaceKeys.ofKey(region.descriptor().range().end()) != NamespaceKeys.DEFAULT);
     return group.registry().lookup(mapped && !all ? keys.stored(range) : range, limit);
   }
 

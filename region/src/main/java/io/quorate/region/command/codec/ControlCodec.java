@@ -39,6 +39,7 @@ public final class ControlCodec {
   private static final int MERGE_THAW = 12;
   private static final int MERGE_COMMIT = 13;
   private static final int MERGE_ABORT = 14;
+  private static final int MERGE_COMMIT_DISCARDING = 15;
 
   private ControlCodec() {}
 
@@ -91,6 +92,8 @@ public final class ControlCodec {
       return end(begin(MERGE_THAW, 32).putVarint(thaw.left().value()).putVarint(thaw.generation()));
     } else if (step instanceof MergeStep.Commit commit) {
       return end(begin(MERGE_COMMIT, 32).putVarint(commit.generation()));
+    } else if (step instanceof MergeStep.CommitDiscarding commit) {
+      return end(begin(MERGE_COMMIT_DISCARDING, 32).putVarint(commit.generation()));
     }
     return end(begin(MERGE_ABORT, 32).putVarint(((MergeStep.Abort) step).generation()));
   }
@@ -155,6 +158,7 @@ public final class ControlCodec {
         new MergeStep.Freeze(readEpoch(in), new RegionId(in.takeVarint()), in.takeVarint());
       case MERGE_THAW -> new MergeStep.Thaw(new RegionId(in.takeVarint()), in.takeVarint());
       case MERGE_COMMIT -> new MergeStep.Commit(in.takeVarint());
+      case MERGE_COMMIT_DISCARDING -> new MergeStep.CommitDiscarding(in.takeVarint());
       case MERGE_ABORT -> new MergeStep.Abort(in.takeVarint());
       default ->
         throw in.corrupt("kind " + kind + " is not supported by this version; run a newer one");

@@ -17,6 +17,7 @@ public final class LeaseCodec {
   static final int DELETE_KEYS = 16;
   static final int EXPIRE_KEYS = 17;
   static final int CLOSE = 18;
+  static final int REPAIR = 19;
 
   private LeaseCodec() {}
 
@@ -37,6 +38,7 @@ public final class LeaseCodec {
       case DELETE_KEYS ->
         new LeaseKeyCommand.DeleteKeys(in.takeBytes(), in.takeLong(), in.takeVarint());
       case CLOSE -> new LeaseKeyCommand.Close(in.takeBytes(), in.takeLong(), in.takeVarint());
+      case REPAIR -> RepairLeases.read(in);
       case EXPIRE_KEYS -> ExpireKeys.read(in);
       default ->
         throw in.corrupt(

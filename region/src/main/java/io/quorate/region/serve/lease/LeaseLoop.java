@@ -8,6 +8,7 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Result;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
+import io.quorate.region.lease.KeyRanges;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.call.BackgroundSlots;
@@ -183,7 +184,8 @@ public final class LeaseLoop {
       return;
     }
     for (LeaseChange.Home change : changes) {
-      LeaseRecord now = change.now();
+      // The ranges stay on disk, so that every lease takes the same memory.
+      LeaseRecord now = change.now() == null ? null : change.now().withRanges(KeyRanges.NONE);
       if (now == null) {
         shared.count(SharedLeaseContext.Count.ENDED, 1);
         current.forget(change.lease());

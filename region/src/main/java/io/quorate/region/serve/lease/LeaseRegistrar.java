@@ -1,6 +1,7 @@
 package io.quorate.region.serve.lease;
 
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Borders;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.proto.RefusalCode;
@@ -134,7 +135,7 @@ public final class LeaseRegistrar {
   private void request(long lease) {
     RegionDescriptor region = context.descriptor();
     CompletableFuture<Optional<LeaseOwnerClient.Registered>> response =
-        shared.homes().register(lease, region.range());
+        shared.homes().register(lease, Borders.widen(region.range()));
     Futures.onComplete(
         response,
         (registered, failure) -> context.post(

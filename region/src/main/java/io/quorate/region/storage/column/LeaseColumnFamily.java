@@ -6,6 +6,7 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.lease.KeyExpiry;
+import io.quorate.region.lease.KeyRanges;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.Registration;
@@ -114,7 +115,7 @@ public final class LeaseColumnFamily {
 
   /**
    * Returns the leases that the range owns, ordered by id as unsigned number, at most
-   * {@code limit}.
+   * {@code limit}. They come without their key ranges, whose size has no useful bound.
    */
   public static List<LeaseRecord> ownedLeases(StoreDatabase database, KeyRange range, int limit) {
     List<LeaseRecord> found = new ArrayList<>();
@@ -124,7 +125,8 @@ public final class LeaseColumnFamily {
           options,
           ownedBound(range.start()),
           ownedEnd(range),
-          entry -> found.size() < limit && found.add(LeaseRecord.decode(entry.value())));
+          entry -> found.size() < limit
+              && found.add(LeaseRecord.decode(entry.value()).withRanges(KeyRanges.NONE)));
     } catch (RocksDBException e) {
       throw database.readFailed("reading leases", e);
     }
@@ -210,6 +212,28 @@ public final class LeaseColumnFamily {
   static @Nullable Registration registration(StoreDatabase database, RegionId region, long lease) {
     byte[] record = database.read(StoreDatabase.LEASE, registration(region, lease));
     return record == null ? null : Registration.decode(record);
+  }
+
+  /** Returns the registrations of a region from a lease on, ordered by id as unsigned number. */
+  public static List<Registration> registrations(
+      StoreDatabase database, RegionId region, long fromLease, int maxBytes) {
+    List<Registration> found = new ArrayList<>();
+    long[] bytes = {0};
+    try (ReadOptions options = new ReadOptions().setFillCache(false)) {
+      scan(
+          database,
+          options,
+          registration(region, fromLease),
+          registrations(region.value() + 1),
+          entry -> {
+            byte[] record = entry.value();
+            bytes[0] += record.length;
+            return found.add(Registration.decode(record)) && bytes[0] < maxBytes;
+          });
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading lease registrations", e);
+    }
+    return found;
   }
 
   interface RegistrationVisitor {
@@ -345,11 +369,18 @@ public final class LeaseColumnFamily {
     try (ReadOptions options = new ReadOptions()) {
       visitRegistrations(database, from, options, one -> {
         Registration own = registration(database, into, one.lease());
-        batch.put(
-            database.family(StoreDatabase.LEASE),
-            registration(into, one.lease()),
-            (own == null ? one : Registration.unite(own, one)).encode());
+        if (!one.equals(Registration.REPAIRED)) {
+          batch.put(
+              database.family(StoreDatabase.LEASE),
+              registration(into, one.lease()),
+              (own == null ? one : Registration.unite(own, one)).encode());
+        }
       });
+    }
+    // The whole is repaired only if both parts are.
+    if (registration(database, from, Registration.REPAIRED.lease()) == null) {
+      batch.delete(
+          database.family(StoreDatabase.LEASE), registration(into, Registration.REPAIRED.lease()));
     }
     batch.deleteRange(
         database.family(StoreDatabase.LEASE),

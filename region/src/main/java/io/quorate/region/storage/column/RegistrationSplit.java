@@ -34,8 +34,11 @@ public final class RegistrationSplit {
    */
   public record Part(RegionId region, KeyRange range, Set<Long> awaited) {}
 
+  private static final int BATCH_BYTES = 1 << 20;
+
   private final StoreDatabase database;
   private final WriteBatch batch;
+  private final WriteBatch early;
   private final NavigableMap<Bytes, Part> byStart = new TreeMap<>();
   private final RocksIterator index;
 
@@ -46,22 +49,32 @@ public final class RegistrationSplit {
   private byte @Nullable [] entry = new byte[0];
 
   private RegistrationSplit(
-      StoreDatabase database, WriteBatch batch, List<Part> parts, RocksIterator index) {
+      StoreDatabase database,
+      WriteBatch batch,
+      WriteBatch early,
+      List<Part> parts,
+      RocksIterator index) {
+    this.early = early;
     this.database = database;
     this.batch = batch;
     this.index = index;
     parts.forEach(part -> byStart.put(part.range().start(), part));
   }
 
-  /** Adds the registrations of the parts to the write of the split. */
+  /**
+   * Adds the registrations of the parts to the write of the split. If they are many, most are
+   * written before it. Nothing reads them until the split is applied, and its replay after a crash
+   * writes the same ones.
+   */
   public static void write(
       StoreDatabase database, WriteBatch batch, RegionId parent, List<Part> parts)
       throws RocksDBException {
     try (Slice end = new Slice(new byte[] {KEY + 1});
         ReadOptions options = new ReadOptions().setIterateUpperBound(end);
+        WriteBatch early = new WriteBatch();
         RocksIterator index =
             database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
-      RegistrationSplit split = new RegistrationSplit(database, batch, parts, index);
+      RegistrationSplit split = new RegistrationSplit(database, batch, early, parts, index);
       LeaseColumnFamily.visitRegistrations(database, parent, options, split::divide);
       for (Part part : parts) {
         for (long lease : part.awaited()) {
@@ -71,6 +84,7 @@ public final class RegistrationSplit {
           }
         }
       }
+      split.writeEarly();
     }
   }
 
@@ -110,10 +124,21 @@ public final class RegistrationSplit {
         : null;
   }
 
+  private void writeEarly() {
+    if (early.count() > 0) {
+      database.write(early);
+      early.clear();
+    }
+  }
+
   private void copy(Registration registration, Part part) throws RocksDBException {
-    batch.put(
-        database.family(StoreDatabase.LEASE),
-        LeaseColumnFamily.registration(part.region(), registration.lease()),
-        registration.encode());
+    if (early.getDataSize() >= BATCH_BYTES) {
+      writeEarly();
+    }
+    (batch.getDataSize() < BATCH_BYTES ? batch : early)
+        .put(
+            database.family(StoreDatabase.LEASE),
+            LeaseColumnFamily.registration(part.region(), registration.lease()),
+            registration.encode());
   }
 }
