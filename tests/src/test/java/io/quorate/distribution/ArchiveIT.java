@@ -52,7 +52,7 @@ class ArchiveIT {
   void jarsOfToolsAreApartAndUnusedOnesAreAbsent() throws Exception {
     List<String> files = files().stream().map(Path::toString).toList();
     for (String tool :
-        List.of("jmh-core", "kafka-clients", "s3-", "jackson-core-asl", "quorate-soak")) {
+        List.of("jmh-core", "kafka-clients", "s3-", "jackson-core-asl", "quorate-bench")) {
       assertThat(files)
           .anyMatch(file -> file.startsWith("lib/tools/" + tool))
           .noneMatch(file -> file.startsWith("lib/" + tool));
@@ -75,7 +75,6 @@ class ArchiveIT {
             "-cp",
             archive.root().resolve("lib") + "/*",
             "io.quorate.cli.Quorate",
-            "bench",
             "rehearse",
             "--help")
         .redirectErrorStream(true)
