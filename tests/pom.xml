@@ -15,7 +15,7 @@
     <!-- "mvn verify" runs these: growth, the SDK, YCSB and etcd's API. The profile cluster-tests runs all others. -->
     <smoke.tests>**/ElasticIT.java,**/SdkGuideIT.java,**/YcsbRunIT.java,**/EtcdApiIT.java</smoke.tests>
     <!-- Cluster tests wait more than they compute. -->
-    <test.threads>4</test.threads>
+    <test.threads>3</test.threads>
     <test.heap>2g</test.heap>
     <cli.target>${maven.multiModuleProjectDirectory}/cli/target</cli.target>
     <!-- The processes that tests start have the launcher's class path, without the libraries of tests. -->
