@@ -1,5 +1,6 @@
 package io.quorate.gateway.auth;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
@@ -8,11 +9,15 @@ import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AuthClient;
+import io.quorate.client.placement.OracleState;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.call.UnaryResponder;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
+import io.quorate.proto.PlacementError;
 import io.quorate.proto.etcd.AuthDisableRequest;
 import io.quorate.proto.etcd.AuthDisableResponse;
 import io.quorate.proto.etcd.AuthEnableRequest;
@@ -49,6 +54,7 @@ import io.quorate.proto.etcd.AuthUserRevokeRoleResponse;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
 import io.quorate.proto.etcd.ResponseHeader;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -60,6 +66,9 @@ import java.util.function.Consumer;
  * block.
  */
 public final class AuthService extends AuthGrpc.AuthImplBase {
+  /** Time after which a login that waits behind others is not repeated. */
+  private static final Duration LOGIN_WAIT_MAX = Duration.ofMinutes(2);
+
   private final QuorateClient client;
   private final AuthClient auth;
   private final ResponseHeaders headers;
@@ -107,15 +116,35 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void authenticate(
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> responseObserver) {
+    long untilNanos = System.nanoTime() + LOGIN_WAIT_MAX.toNanos();
     UnaryResponder.send(
         responseObserver,
-        () -> auth.logIn(request.getName(), request.getPassword(), ClientConnection.address())
-            .thenCombine(
-                client.placement().oracle().current(),
-                (token, now) -> AuthenticateResponse.newBuilder()
-                    .setHeader(headers.at(now.revision()))
-                    .setToken(usable(request.getName(), token))
-                    .build()));
+        () -> logIn(request, ClientConnection.address(), Context.current(), untilNanos));
+  }
+
+  /**
+   * A burst of logins can take longer than the timeout of a request to PD. So the login is repeated
+   * while its caller waits and PD serves other requests. It keeps its place in PD's queue.
+   */
+  private CompletableFuture<AuthenticateResponse> logIn(
+      AuthenticateRequest request, String origin, Context call, long untilNanos) {
+    CompletableFuture<OracleState> state = client.placement().oracle().current();
+    return auth.logIn(request.getName(), request.getPassword(), origin)
+        .thenCombine(
+            state,
+            (token, now) -> AuthenticateResponse.newBuilder()
+                .setHeader(headers.at(now.revision()))
+                .setToken(usable(request.getName(), token))
+                .build())
+        .exceptionallyCompose(failure -> {
+          boolean queued = Futures.cause(failure) instanceof PlacementException late
+              && late.code() == PlacementError.Code.UNAVAILABLE
+              && late.isOutcomeUnknown()
+              && !state.isCompletedExceptionally();
+          return queued && !call.isCancelled() && untilNanos - System.nanoTime() > 0
+              ? logIn(request, origin, call, untilNanos)
+              : CompletableFuture.failedFuture(failure);
+        });
   }
 
   /**

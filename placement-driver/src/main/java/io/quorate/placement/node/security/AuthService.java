@@ -1,6 +1,7 @@
 package io.quorate.placement.node.security;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthError;
@@ -138,10 +139,11 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   public void administer(AdministerRequest request, StreamObserver<AdministerResponse> out) {
     Selection selection = Selection.current();
     Principal principal = principal(selection, request);
+    Context call = Context.current();
     confirmed(
         request.getEnvelope(),
         error -> respond(out, AdministerResponse.newBuilder().setError(error).build()),
-        image -> administer(selection.namespace(), image.auth(), principal, request, out));
+        image -> administer(selection.namespace(), image.auth(), principal, request, call, out));
   }
 
   /** Returns the caller, or the user for whom a gateway sends the request. */
@@ -160,6 +162,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       AuthImage image,
       Principal principal,
       AdministerRequest request,
+      Context call,
       StreamObserver<AdministerResponse> out) {
     Optional<AuthError> refusal = refusal(image, principal, request);
     if (AuthChange.isChange(request) && image.hasApplied(request.getNonce())) {
@@ -172,7 +175,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     } else if (request.hasEnable() && !confirmKey()) {
       respond(out, refused(NEEDS_KEY));
     } else {
-      Futures.onComplete(withHash(namespace, request), (change, failure) -> {
+      Futures.onComplete(withHash(namespace, request, call), (change, failure) -> {
         if (failure != null) {
           respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
         } else if (change == null) {
@@ -246,7 +249,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
    * The result is null if a password is too long.
    */
   private CompletableFuture<@Nullable AdministerRequest> withHash(
-      int namespace, AdministerRequest request) {
+      int namespace, AdministerRequest request, Context call) {
     AdministerRequest.Builder change = request.toBuilder().clearEnvelope().clearAsUser();
     if (request.hasImportUser()) {
       AuthUser user = request.getImportUser();
@@ -262,6 +265,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       change.getUserAddBuilder().clearPassword().clearHashedPassword();
       return hashed(
           namespace,
+          call,
           request.getUserAdd().getOptions().getNoPassword()
               ? Optional.empty()
               : Optional.of(password),
@@ -273,6 +277,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       change.getChangePasswordBuilder().clearPassword().clearHashedPassword();
       return hashed(
           namespace,
+          call,
           Optional.of(password),
           hash -> change.getChangePasswordBuilder().setHashedPassword(hash),
           change);
@@ -282,6 +287,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   private CompletableFuture<@Nullable AdministerRequest> hashed(
       int namespace,
+      Context call,
       Optional<String> password,
       Consumer<String> set,
       AdministerRequest.Builder change) {
@@ -291,10 +297,12 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     if (PasswordHost.isTooLong(password.get())) {
       return CompletableFuture.completedFuture(null);
     }
-    return passwords.hash(namespace, password.get()).thenApply(hash -> {
-      set.accept(hash);
-      return change.build();
-    });
+    return passwords
+        .hash(namespace, password.get(), change.getNonce(), () -> !call.isCancelled())
+        .thenApply(hash -> {
+          set.accept(hash);
+          return change.build();
+        });
   }
 
   private void change(

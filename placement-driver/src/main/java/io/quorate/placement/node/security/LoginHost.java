@@ -1,5 +1,6 @@
 package io.quorate.placement.node.security;
 
+import io.grpc.Context;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.ClusterKey;
@@ -38,8 +39,9 @@ final class LoginHost {
    * @param selected the namespace of the call
    * @param byGateway whether a process of the cluster sends it for a client
    * @param client address of that client, or of the caller
+   * @param call is cancelled when the caller has left
    */
-  record Login(LogInRequest request, int selected, boolean byGateway, String client) {
+  record Login(LogInRequest request, int selected, boolean byGateway, String client, Context call) {
     /** Describes the call that the current thread serves. */
     static Login of(LogInRequest request) {
       Selection selection = Selection.current();
@@ -51,7 +53,8 @@ final class LoginHost {
           byGateway,
           byGateway
               ? origin.substring(0, Math.min(origin.length(), ORIGIN_CHARS_MAX))
-              : PlacementAuthInterceptor.callerAddress());
+              : PlacementAuthInterceptor.callerAddress(),
+          Context.current());
     }
   }
 
@@ -112,7 +115,11 @@ final class LoginHost {
         Principal.user(name, users.revision()).in(namespace.getId(), namespace.getIdentity());
     return passwords
         .matches(
-            namespace.getId(), login.client(), login.request().getPassword(), user.passwordHash())
+            namespace.getId(),
+            login.client(),
+            login.request().getPassword(),
+            user.passwordHash(),
+            () -> !login.call().isCancelled())
         .handle((right, failure) -> failure == null && right
             ? LogInResponse.newBuilder()
                 .setToken(signing.tokens().user(principal, tokenTtl))

@@ -1,19 +1,16 @@
 package io.quorate.placement.node.security;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.PasswordHashes;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.model.Bytes;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
@@ -26,58 +23,13 @@ public final class PasswordHost implements AutoCloseable {
 
   static final String TOO_LONG = "quorate: a password may have at most 72 bytes";
 
-  private final Worker usual;
-  private final Worker costly;
+  private final PasswordWorker usual;
+  private final PasswordWorker costly;
   private final TaskScheduler timer;
 
-  private record Job(Runnable run, CompletableFuture<?> result) {}
-
-  /** One thread, which has one task for each queued password. */
-  private static final class Worker {
-    private final ExecutorService thread;
-
-    @GuardedBy("this")
-    private final PasswordQueue<Job> queue = new PasswordQueue<>();
-
-    Worker(String name) {
-      this.thread = Executors.newSingleThreadExecutor(DaemonThreads.named(name));
-    }
-
-    <T> CompletableFuture<T> submit(int namespace, String client, Supplier<T> work) {
-      CompletableFuture<T> result = new CompletableFuture<>();
-      Job job = new Job(
-          () -> {
-            Futures.ignore(result.completeAsync(work, Runnable::run));
-          },
-          result);
-      add(namespace, client, job)
-          .ifPresent(dropped -> dropped.result().completeExceptionally(new Busy()));
-      return result;
-    }
-
-    private synchronized Optional<Job> add(int namespace, String client, Job job) {
-      if (thread.isShutdown()) {
-        return Optional.of(job);
-      }
-      Optional<Job> dropped = queue.add(namespace, client, job);
-      if (dropped.isEmpty()) {
-        thread.execute(() -> next().run().run());
-      }
-      return dropped;
-    }
-
-    private synchronized Job next() {
-      return queue.remove();
-    }
-
-    synchronized void stop() {
-      thread.shutdownNow();
-    }
-  }
-
   public PasswordHost(long member) {
-    this.usual = new Worker("pd-" + member + "-password");
-    this.costly = new Worker("pd-" + member + "-costly-password");
+    this.usual = new PasswordWorker("pd-" + member + "-password");
+    this.costly = new PasswordWorker("pd-" + member + "-costly-password");
     this.timer = new TaskScheduler("pd-" + member + "-auth-timer");
   }
 
@@ -91,27 +43,59 @@ public final class PasswordHost implements AutoCloseable {
    * {@link IllegalArgumentException} if the password is too long.
    */
   public CompletableFuture<String> hash(int namespace, String password) {
+    return hash(namespace, password, /* nonce= */ 0, () -> true);
+  }
+
+  /**
+   * Same, for a request that may be repeated.
+   *
+   * @param nonce identifies the request; 0 if nothing does
+   * @param waiting returns whether the caller still waits
+   */
+  CompletableFuture<String> hash(
+      int namespace, String password, long nonce, BooleanSupplier waiting) {
+    if (isTooLong(password)) {
+      return CompletableFuture.failedFuture(new IllegalArgumentException(TOO_LONG));
+    }
+    String salt = BCrypt.gensalt(PasswordHashes.COST);
+    Bytes id = id("hash " + (nonce == 0 ? salt : Long.toString(nonce)), password);
     // No client that logs in has this address.
-    return isTooLong(password)
-        ? CompletableFuture.failedFuture(new IllegalArgumentException(TOO_LONG))
-        : usual.submit(
-            namespace,
-            "administration",
-            () -> BCrypt.hashpw(password, BCrypt.gensalt(PasswordHashes.COST)));
+    return usual
+        .submit(namespace, "administration", id, waiting, () -> BCrypt.hashpw(password, salt))
+        .thenApply(String.class::cast);
   }
 
   /**
    * Returns whether the hash belongs to the password. Fails with {@link Busy} if the queue is full.
+   * Concurrent checks of one password against one hash run once.
    *
    * @param client its address
+   * @param waiting returns whether the caller still waits
    */
-  CompletableFuture<Boolean> matches(int namespace, String client, String password, String hash) {
+  CompletableFuture<Boolean> matches(
+      int namespace, String client, String password, String hash, BooleanSupplier waiting) {
     OptionalInt cost = PasswordHashes.cost(hash);
     if (cost.isEmpty() || isTooLong(password)) {
       return CompletableFuture.completedFuture(false);
     }
     return (cost.getAsInt() > PasswordHashes.COST ? costly : usual)
-        .submit(namespace, client, () -> BCrypt.checkpw(password, hash));
+        .submit(
+            namespace,
+            client,
+            id("check " + hash, password),
+            waiting,
+            () -> BCrypt.checkpw(password, hash))
+        .thenApply(Boolean.class::cast);
+  }
+
+  /** A digest, so that the time of a lookup reveals nothing of another caller's password. */
+  private static Bytes id(String purpose, String password) {
+    try {
+      return Bytes.wrap(MessageDigest.getInstance("SHA-256")
+          .digest((purpose + "\n" + password).getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
   }
 
   static boolean isTooLong(String password) {

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 final class PasswordQueue<T> {
   /** Maximum number of passwords of a namespace. */
-  static final int NAMESPACE_MAX = 64;
+  static final int NAMESPACE_MAX = 256;
 
   /** By namespace and client. The first entry of each map is served next. None is empty. */
   private final Map<Integer, Map<String, Deque<T>>> queues = new LinkedHashMap<>();
