@@ -48,6 +48,8 @@ final class Batch {
   /** The proposed calls, in the order of the entry's commands. */
   List<Call> proposed = List.of();
 
+  final JoinedRetries retries = new JoinedRetries();
+
   private HeadHints hints = HeadHints.NONE;
 
   /**

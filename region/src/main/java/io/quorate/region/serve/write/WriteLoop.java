@@ -116,6 +116,9 @@ public final class WriteLoop implements WriteQueue {
       call.fail(context.errors().notLeader());
       return;
     }
+    if (JoinedRetries.mayJoin(call) && joinsProposal(call)) {
+      return;
+    }
     if (queue.size() >= config.maxQueuedWrites()
         || queuedBytes + call.bytes() > config.maxQueuedWriteBytes()) {
       call.fail(context.errors().busy("the region's write queue is full"));
@@ -123,6 +126,17 @@ public final class WriteLoop implements WriteQueue {
     }
     queue.addLast(call);
     queuedBytes += call.bytes();
+  }
+
+  private boolean joinsProposal(Call retry) {
+    for (Batch batch : inFlight.batches()) {
+      if (batch.stage == Batch.Stage.PROPOSED
+          && batch.inFlightBatch.term() == term
+          && batch.retries.join(retry, batch.proposed)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether no batch waits for revisions or for the log. */
@@ -309,6 +323,8 @@ public final class WriteLoop implements WriteQueue {
           batch.proposed.size(), queue.size(), now - batch.startNanos, now);
       if (!batch.isFence()) {
         respond(batch.proposed, result.outcomes());
+        batch.retries.forEach(
+            (place, retry) -> respondToRetry(retry, result.outcomes().get(place)));
       }
       inFlight.dropSuperseded(term);
       return;
@@ -322,6 +338,24 @@ public final class WriteLoop implements WriteQueue {
     }
     RegionError error = context.errors().of(kind, String.valueOf(failure), true);
     batch.proposed.forEach(call -> call.fail(error));
+    // An entry with an unknown outcome stays in flight.
+    batch.retries.drain((place, retry) -> queueAgain(retry));
+  }
+
+  private void respondToRetry(Call retry, Outcome ofEarlierAttempt) {
+    if (JoinedRetries.isFinal(ofEarlierAttempt)) {
+      responder.respond(retry, ofEarlierAttempt);
+    } else {
+      queueAgain(retry);
+    }
+  }
+
+  /** The range may have changed while the retry waited. */
+  private void queueAgain(Call retry) {
+    reject(retry);
+    if (!retry.hasResponded()) {
+      add(retry);
+    }
   }
 
   private void respond(List<Call> calls, List<Outcome> outcomes) {
@@ -405,7 +439,10 @@ public final class WriteLoop implements WriteQueue {
   public void abandon() {
     RegionError error =
         new RegionError.Indeterminate("the replica stopped before the write was applied");
-    inFlight.batches().forEach(batch -> batch.proposed.forEach(call -> call.fail(error)));
+    for (Batch batch : inFlight.batches()) {
+      batch.proposed.forEach(call -> call.fail(error));
+      batch.retries.forEach((place, retry) -> retry.fail(error));
+    }
   }
 
   /**
@@ -449,6 +486,7 @@ public final class WriteLoop implements WriteQueue {
       for (Call call : proposed ? batch.proposed : batch.calls) {
         expire(call, now, proposed);
       }
+      batch.retries.forEach((place, retry) -> expire(retry, now, /* proposed= */ true));
       if (batch.stage == Batch.Stage.REQUESTING_REVISIONS
           && now - batch.since > config.oracleTimeout().toNanos()) {
         onRevisions(
