@@ -36,6 +36,7 @@ import io.quorate.gateway.maintenance.ClusterService;
 import io.quorate.gateway.maintenance.EndpointHealthGate;
 import io.quorate.gateway.maintenance.HealthCheck;
 import io.quorate.gateway.maintenance.HealthService;
+import io.quorate.gateway.maintenance.LastKnownCluster;
 import io.quorate.gateway.maintenance.MaintenanceService;
 import io.quorate.gateway.namespace.NamespaceRouter;
 import io.quorate.gateway.namespace.NamespaceSelector;
@@ -86,6 +87,7 @@ public final class EtcdGateway implements AutoCloseable {
   private final LeaderProbe leader;
   private final LongLivedCallInterceptor endless = new LongLivedCallInterceptor();
   private final FairGate gate = new FairGate();
+  private final LastKnownCluster lastKnown = new LastKnownCluster();
 
   private final Supplier<ProcessHealth> process;
   private final HealthCheck health;
@@ -137,11 +139,14 @@ public final class EtcdGateway implements AutoCloseable {
         new LeaseService(client, headers, memory, disk).definition(),
         new WatchService(client, headers, access, context.progressEvery(), memory, disk)
             .definition());
+    // The size of a store is not for tenants.
+    LastKnownCluster known =
+        namespace == NamespaceKeys.DEFAULT ? lastKnown : new LastKnownCluster();
     Stream<ServerServiceDefinition> others = Stream.<BindableService>of(
             new LockService(client, headers, line),
             new ElectionService(client, headers, line, memory),
-            new ClusterService(client, headers, context.tls() ? "https" : "http", namespace),
-            new MaintenanceService(client, headers, memory),
+            new ClusterService(client, headers, context.tls() ? "https" : "http", namespace, known),
+            new MaintenanceService(client, headers, memory, known),
             new AuthService(client, headers, access),
             new HealthService(context.trouble()))
         .map(BindableService::bindService);
@@ -256,6 +261,15 @@ public final class EtcdGateway implements AutoCloseable {
    */
   public HealthProbe health() {
     return health;
+  }
+
+  /**
+   * Returns the source of the status and the members while PD has no leader.
+   *
+   * @hidden
+   */
+  public LastKnownCluster lastKnown() {
+    return lastKnown;
   }
 
   /** Returns the namespaces as of the last response of PD's oracle. */

@@ -159,9 +159,20 @@ public final class ClusterHealth {
     if (missing > 0) {
       return missing + " of " + regions.size() + " regions wait for a replica on this store";
     }
+    if (hasReplacedPlacement(member)) {
+      return "the placement driver that this server replaces still counts for the majority";
+    }
     return member.getRole() == ServerMember.Role.LEARNER
-        ? "this server is a learner: run 'etcdctl member promote "
+        ? ProcessHealth.LEARNER + ": run 'etcdctl member promote "
             + Long.toHexString(member.getMemberId()) + "'"
         : "";
+  }
+
+  private boolean hasReplacedPlacement(ServerMember member) {
+    return cluster.getServersList().stream()
+        .filter(old -> old.getMemberId() == member.getMemberId()
+            && old.getRole() == ServerMember.Role.REPLACED)
+        .anyMatch(old -> cluster.getPlacementMembersList().stream()
+            .anyMatch(pd -> pd.getMemberId() == old.getPlacementId() && ServerMembers.isVoter(pd)));
   }
 }

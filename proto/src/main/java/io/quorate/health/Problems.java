@@ -42,6 +42,7 @@ final class Problems {
     cluster.getPlacementMembersList().forEach(problems::addPd);
     cluster.getMemberDisksList().forEach(problems::addPdDisk);
     ServerMembers.of(cluster).forEach(server -> problems.addServer(server, stores));
+    problems.addPlacementShortage(cluster);
     if (cluster.getNamespace().getInfo().getNoSpace()) {
       problems.add(
           Severity.CRITICAL,
@@ -110,6 +111,13 @@ final class Problems {
     if (store.getStats().getStarting()) {
       add(Severity.WARNING, name + " has not caught up since its start", why);
     }
+    if (store.getStats().getUnreachable()) {
+      add(
+          Severity.WARNING,
+          "no other store reaches " + name + " at " + store.getStore().getPeerAddress()
+              + ": check its peer port",
+          why);
+    }
     addDisk(id, store.getStats());
   }
 
@@ -141,6 +149,29 @@ final class Problems {
   private void addPd(MemberStatus pd) {
     if (ServerMembers.isVoter(pd) && !pd.getUp()) {
       addPd(pd.getMemberId(), "at " + pd.getAddress() + " is unavailable");
+    }
+  }
+
+  /**
+   * Three voters in etcd's member list promise to survive a failure. Two PD members cannot keep
+   * that promise.
+   */
+  private void addPlacementShortage(ListStoresResponse cluster) {
+    List<ServerMember> voters = cluster.getServersList().stream()
+        .filter(server -> server.getRole() == Role.VOTER && server.getStoreId() != 0)
+        .toList();
+    long placement = cluster.getPlacementMembersList().stream()
+        .filter(ServerMembers::isVoter)
+        .count();
+    if (placement == 2 && voters.size() > 2) {
+      voters.stream()
+          .filter(server -> server.getPlacementId() == 0)
+          .findFirst()
+          .ifPresent(server -> add(
+              Severity.WARNING,
+              "only 2 placement drivers vote, so the failure of one stops all writes: restart server "
+                  + server.getName() + " with --add-placement-driver",
+              "quorate pd list"));
     }
   }
 

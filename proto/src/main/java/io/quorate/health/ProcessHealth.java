@@ -13,6 +13,9 @@ import java.util.Map;
 public record ProcessHealth(Map<Condition, String> reasons, long term) {
   public static final ProcessHealth GOOD = new ProcessHealth(Map.of(), 0);
 
+  /** Begins the reason why a server that holds all its copies is still starting. */
+  static final String LEARNER = "this server is a learner";
+
   /** In the order in which they are reported. */
   public enum Condition {
     /** The process has failed, stops, or has a stalled disk. Other processes never cause this. */
@@ -56,6 +59,11 @@ public record ProcessHealth(Map<Condition, String> reasons, long term) {
     return term == 0 || term >= current
         ? this
         : with(Condition.NEEDED, "the new PD leader has not evaluated this store yet");
+  }
+
+  /** Returns whether the process lacks nothing but its promotion, which is up to the operator. */
+  public boolean awaitsPromotion() {
+    return reason(Condition.STARTING).startsWith(LEARNER);
   }
 
   /** Returns the reason of a condition; empty if it does not hold. */

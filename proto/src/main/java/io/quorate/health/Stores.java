@@ -82,6 +82,7 @@ final class Stores {
     return isRunning(id)
         && !isLeaving(id)
         && !stats.getStarting()
+        && !stats.getUnreachable()
         && !stats.getStopping()
         && !stats.getDiskStalled();
   }

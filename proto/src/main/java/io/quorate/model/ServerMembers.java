@@ -71,8 +71,12 @@ public final class ServerMembers {
     return store.containsLabels(LABEL)
         && cluster.getServersList().stream()
             .filter(server -> server.getRole() == Role.VOTER || server.getRole() == Role.LEARNER)
-            .flatMap(server -> server.getPeerUrlsList().stream())
-            .anyMatch(url -> url.endsWith("://" + store.getPeerAddress()));
+            .anyMatch(server -> isAt(server, store.getPeerAddress()));
+  }
+
+  /** Returns whether one of the server's peer URLs has this host and port. */
+  public static boolean isAt(ServerMember server, String peerAddress) {
+    return server.getPeerUrlsList().stream().anyMatch(url -> url.endsWith("://" + peerAddress));
   }
 
   /** A server whose store was drained stays a member while it has a PD. */

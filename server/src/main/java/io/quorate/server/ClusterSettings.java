@@ -1,9 +1,12 @@
 package io.quorate.server;
 
+import io.quorate.proto.ServerMember;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -11,7 +14,8 @@ import java.util.stream.Stream;
  *
  * @param self advertised address of this server
  * @param initial addresses of {@code --initial-cluster} by PD id
- * @param token must be the same on all servers that create a cluster
+ * @param token must be the same on all servers that create a cluster, and on those that name one
+ *     when they join it
  * @param join further addresses of an existing cluster
  * @param existing whether the cluster is declared to exist
  * @param addPlacement whether this server adds a PD member whenever it has none
@@ -28,6 +32,9 @@ public record ClusterSettings(
     boolean addPlacement,
     boolean sharesKey,
     String rebuild) {
+  /** etcd's default of {@code --initial-cluster-token}. */
+  public static final String DEFAULT_TOKEN = "etcd-cluster";
+
   public ClusterSettings {
     initial = Collections.unmodifiableMap(new TreeMap<>(initial));
     join = List.copyOf(join);
@@ -65,6 +72,26 @@ public record ClusterSettings(
         .filter(address -> !address.equals(self))
         .distinct()
         .toList();
+  }
+
+  /** Adds to the name and the URLs of a server how these settings name its cluster. */
+  ServerMember claim(ServerMember attributes) {
+    ServerMember.Entry entry;
+    if (!join.isEmpty()) {
+      entry = ServerMember.Entry.JOIN;
+    } else if (isListed()) {
+      entry = existing ? ServerMember.Entry.LISTED_EXISTING : ServerMember.Entry.LISTED;
+    } else {
+      entry = ServerMember.Entry.UNLISTED;
+    }
+    // The variables that 'member add' prints have no token.
+    boolean namesToken = !token.equals(DEFAULT_TOKEN) || (join.isEmpty() && !existing);
+    long digest =
+        UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    return attributes.toBuilder()
+        .setEntry(entry)
+        .setToken(namesToken ? digest : 0)
+        .build();
   }
 
   /** Returns what all servers that create a cluster must agree on. */

@@ -1,36 +1,22 @@
 package io.quorate.server;
 
-import io.grpc.Deadline;
-import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.quorate.client.transport.ChannelFactory;
-import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.IoThreads;
-import io.quorate.client.transport.TransportConfig;
 import io.quorate.gateway.http.SharedPort;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.placement.node.member.MemberClient;
-import io.quorate.proto.DescribeServerRequest;
-import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
-import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.ServerDescription;
 import io.quorate.proto.ServerDescription.Stage;
-import io.quorate.proto.ServerDiscoveryGrpc;
 import io.quorate.server.StartRule.Step;
 import io.quorate.store.StoreStartException;
 import io.quorate.store.listen.ListenerHost;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +31,7 @@ final class DiscoveryLoop {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private static final Duration LOG_PERIOD = Duration.ofSeconds(5);
-  private static final long DEADLINE_SECONDS = 5;
+
   private static final int MESSAGE_BYTES_MAX = 1 << 20;
   private static final int CONTACTS_MAX = 64;
 
@@ -53,13 +39,15 @@ final class DiscoveryLoop {
   private final ServerDirectory directory;
   private final StartRule rule;
   private final Set<String> contacts;
-  private final Map<String, ManagedChannel> open = new HashMap<>();
-  private final Map<String, String> failures = new TreeMap<>();
+  private final DiscoveryService service;
+  private Map<String, String> failures = Map.of();
   private boolean called;
   private final FoundingGuard guard =
       new FoundingGuard(FoundingGuard.DELAY, System::nanoTime, caller -> called = true);
 
-  DiscoveryLoop(ServerConfig config, ServerDirectory directory, StartRule rule) {
+  DiscoveryLoop(
+      ServerConfig config, ServerDirectory directory, StartRule rule, DiscoveryService service) {
+    this.service = service;
     this.config = config;
     this.directory = directory;
     this.rule = rule;
@@ -71,9 +59,7 @@ final class DiscoveryLoop {
    * as etcd does.
    */
   void run() {
-    TransportConfig plain = TransportConfig.defaults();
-    TransportConfig transport =
-        config.store().security().outbound().map(plain::withTls).orElse(plain);
+
     ListenerHost.Settings settings = new ListenerHost.Settings(
         "--listen-peer-urls",
         MESSAGE_BYTES_MAX,
@@ -84,26 +70,28 @@ final class DiscoveryLoop {
     try (IoThreads loop = new IoThreads(1, "discovery");
         ListenerHost port = ListenerHost.bindShared(
             loop, config.peers(), SharedPort.ofPeers(loop, loop), settings);
-        ChannelFactory channels = new ChannelFactory(transport.withShared(loop), "discovery")) {
-      port.placement()
-          .set(new DiscoveryService(config.cluster(), directory::identity, "")
-              .bindService()
-              .getMethods());
-      MemberClient self =
-          new MemberClient(to -> channels.open(Endpoint.parse(to)).channel());
+        ServerQueries queries = new ServerQueries(config, loop)) {
+      port.placement().set(service.bindService().getMethods());
+      MemberClient self = new MemberClient(queries::connect);
       guard.onListening(() -> self.ping(config.cluster().self()));
-      start = await(channels);
+      start = await(queries);
     }
     // The port is closed: no server may see this one as a member without its key.
     directory.writeKey(start.key());
     directory.write(start.identity());
   }
 
-  private Step.Start await(ChannelFactory channels) {
+  private Step.Start await(ServerQueries queries) {
     long loggedAt = System.nanoTime() - LOG_PERIOD.toNanos();
     while (!Thread.currentThread().isInterrupted()) {
       ServerIdentity own = directory.identity();
-      Step step = rule.discover(own, query(channels));
+      Step step = rule.discover(own, query(queries));
+      if (step instanceof Step.Refuse refuse) {
+        // Calls of the other cluster must not keep it from creating its own.
+        directory.write(ServerIdentity.empty(
+            own.incarnation(), directory.hasStoreData() ? own.stage() : Stage.NEW));
+        throw new StoreStartException(refuse.cause().message());
+      }
       if (!(step instanceof Step.Wait wait)) {
         return (Step.Start) step;
       }
@@ -123,28 +111,11 @@ final class DiscoveryLoop {
     throw new StoreStartException("interrupted while waiting for the cluster");
   }
 
-  private StartRule.Findings query(ChannelFactory channels) {
-    failures.clear();
-    Map<String, Future<ServerDescription>> descriptions = new HashMap<>();
-    Map<String, Future<MembersResponse>> groups = new HashMap<>();
-    for (String address : contacts) {
-      ManagedChannel channel =
-          open.computeIfAbsent(address, to -> channels.open(Endpoint.parse(to)).channel());
-      channel.resetConnectBackoff();
-      Deadline deadline = Deadline.after(DEADLINE_SECONDS, TimeUnit.SECONDS);
-      descriptions.put(
-          address,
-          ServerDiscoveryGrpc.newFutureStub(channel)
-              .withDeadline(deadline)
-              .describe(DescribeServerRequest.getDefaultInstance()));
-      groups.put(
-          address,
-          PlacementServiceGrpc.newFutureStub(channel)
-              .withDeadline(deadline)
-              .members(MembersRequest.getDefaultInstance()));
-    }
-    Map<String, MembersResponse> placement = responses(groups, channels);
-    Map<String, ServerDescription> servers = responses(descriptions, channels);
+  private StartRule.Findings query(ServerQueries queries) {
+    Map<String, Future<ServerDescription>> descriptions = queries.describe(contacts);
+    Map<String, MembersResponse> placement = queries.responses(queries.members(contacts));
+    Map<String, ServerDescription> servers = queries.responses(descriptions);
+    failures = queries.failures();
     failures
         .keySet()
         .removeIf(address -> servers.containsKey(address) || placement.containsKey(address));
@@ -156,19 +127,5 @@ final class DiscoveryLoop {
         .forEach(contacts::add);
     boolean listened = guard.permitsFounding();
     return new StartRule.Findings(servers, List.copyOf(placement.values()), called, listened);
-  }
-
-  private <T> Map<String, T> responses(Map<String, Future<T>> calls, ChannelFactory channels) {
-    Map<String, T> responses = new TreeMap<>();
-    calls.forEach((address, call) -> {
-      try {
-        responses.put(address, call.get());
-      } catch (ExecutionException e) {
-        failures.put(address, channels.explain(Status.fromThrowable(e)));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    });
-    return responses;
   }
 }

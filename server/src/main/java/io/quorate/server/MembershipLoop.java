@@ -4,6 +4,8 @@ import io.quorate.client.placement.MembersClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
 import io.quorate.proto.ServerMember;
@@ -11,27 +13,23 @@ import io.quorate.server.ServerIdentity.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Follows the members of the PD group: stores their addresses for the next start, and adds this
- * server's new member. Reports the removal of that member, and of the whole server. Has its own
- * thread, which waits for PD and the disk. Thread-safe.
+ * server's new member. Reports the removal of that member, and the refusal of the whole server. Has
+ * its own thread, which waits for PD and the disk. Thread-safe.
  */
 final class MembershipLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipLoop.class);
   private static final Duration SETTLED_PERIOD = Duration.ofSeconds(5);
   private static final Duration PERIOD = Duration.ofMillis(500);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-  private static final String REMOVED =
-      "the member has been permanently removed from the cluster. To add the machine again, run 'etcdctl member add', and start it with an empty --data-dir";
-  private static final Set<Role> IN_GROUP = Set.of(Role.LEADER, Role.VOTER, Role.LEARNER);
 
   private final MembersClient group;
+  private final String self;
   private final ServerDirectory directory;
   private final Consumer<List<MemberStatus>> onMembers;
   private final Registration registration;
@@ -52,6 +50,7 @@ final class MembershipLoop implements AutoCloseable {
    */
   MembershipLoop(
       MembersClient group,
+      String self,
       ServerDirectory directory,
       Consumer<List<MemberStatus>> onMembers,
       Registration registration,
@@ -60,6 +59,7 @@ final class MembershipLoop implements AutoCloseable {
     this.registration = registration;
     this.onServerRemoval = onServerRemoval;
     this.group = group;
+    this.self = self;
     this.directory = directory;
     this.onMembers = onMembers;
     this.onRemoval = onRemoval;
@@ -70,13 +70,23 @@ final class MembershipLoop implements AutoCloseable {
     boolean settled = false;
     try {
       // First, so that PD knows to which server a new member belongs.
-      Optional<ServerMember.Role> role = registration.refresh(group);
-      if (role.equals(Optional.of(ServerMember.Role.REMOVED))) {
-        onServerRemoval.accept(REMOVED);
+      ChangeServerResponse response = registration.refresh(group).join();
+      Optional<String> refusal = refusal(response);
+      if (refusal.isPresent()) {
+        stop(response, refusal.get());
         return;
       }
-      settled = follow(group.list().join(), role.equals(Optional.of(ServerMember.Role.LEARNER)))
-          && role.equals(Optional.of(ServerMember.Role.VOTER));
+      ServerMember.Role role = response.getMember().getRole();
+      boolean voting = follow(
+          new CandidateRule(
+              group.list().join(), new AdmissionRule(response.getTable().getServersList()), self),
+          role == ServerMember.Role.LEARNER);
+      // Last, because it fails on a full disk.
+      if (registration.store(response)) {
+        // At once: from now on, earlier copies of the directory are refused.
+        registration.refresh(group).join();
+      }
+      settled = voting && response.hasMember() && role == ServerMember.Role.VOTER;
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed round must not stop the loop.
       failures.failed(e);
@@ -84,47 +94,46 @@ final class MembershipLoop implements AutoCloseable {
     thread.after(settled ? SETTLED_PERIOD : PERIOD, this::run);
   }
 
+  /** An older leader only reports the role. */
+  private static Optional<String> refusal(ChangeServerResponse response) {
+    return response.getMember().getRole() == ServerMember.Role.REMOVED
+        ? Optional.of(AdmissionRule.Refusal.REMOVED.message())
+        : Optional.of(response.getNotAdmitted()).filter(reason -> !reason.isEmpty());
+  }
+
+  /** With the stored records, the next start is refused even if it reaches no other server. */
+  private void stop(ChangeServerResponse response, String reason) {
+    try {
+      registration.store(response);
+    } finally {
+      onServerRemoval.accept(reason);
+    }
+  }
+
   /**
-   * @param listed by a leader that has confirmed its leadership
+   * Returns whether the PD member needs no further change.
+   *
    * @param learner whether the server waits for its promotion, before which its PD member cannot
    *     vote
    */
-  private boolean follow(List<MemberStatus> listed, boolean learner) {
-    List<MemberStatus> members = listed.stream()
-        .filter(member ->
-            IN_GROUP.contains(member.getRole()) && !member.getAddress().isEmpty())
-        .toList();
-    onMembers.accept(members);
+  private boolean follow(CandidateRule rule, boolean learner) {
+    onMembers.accept(rule.members());
     ServerIdentity before = directory.identity();
     long id = before.placementId();
-    Role role = listed.stream()
-        .filter(member -> member.getMemberId() == id)
-        .map(MemberStatus::getRole)
-        .findFirst()
-        .orElse(Role.WAITING);
-    Placement next = next(before.placement(), role);
-    directory.write(before
-        .withMembers(members.stream()
-            .collect(Collectors.toMap(MemberStatus::getMemberId, MemberStatus::getAddress)))
-        .withPlacement(next, next == Placement.NONE ? 0 : id));
-    if (next == Placement.NONE && before.placement() != Placement.NONE) {
+    ServerIdentity next = rule.follow(before);
+    directory.write(next);
+    if (next.placement() == Placement.NONE && before.placement() != Placement.NONE) {
       LOG.info("PD member was removed, the server continues as a store: pd={}", id);
       onRemoval.run();
-    } else if (next == Placement.CANDIDATE && !(learner && role == Role.LEARNER)) {
-      group.add(id).join();
+    } else if (next.placement() == Placement.CANDIDATE) {
+      Optional<Long> predecessor = rule.predecessor(id);
+      if (predecessor.isPresent()) {
+        group.remove(predecessor.get()).join();
+      } else if (!(learner && rule.role(id) == Role.LEARNER)) {
+        group.add(id).join();
+      }
     }
-    return next != Placement.CANDIDATE;
-  }
-
-  private static Placement next(Placement current, Role role) {
-    if (current != Placement.CANDIDATE) {
-      return IN_GROUP.contains(role) ? current : Placement.NONE;
-    }
-    return switch (role) {
-      case LEADER, VOTER -> Placement.JOINED;
-      case REMOVED -> Placement.NONE;
-      default -> current;
-    };
+    return next.placement() != Placement.CANDIDATE;
   }
 
   @Override

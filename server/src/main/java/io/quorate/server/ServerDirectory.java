@@ -7,6 +7,7 @@ import io.quorate.file.FileStatus;
 import io.quorate.file.OwnerOnly;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.proto.ServerMembership;
 import io.quorate.raft.storage.DataDirectory;
 import io.quorate.store.StoreStartException;
 import java.io.IOException;
@@ -19,20 +20,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a server: {@code server} with its identity and key, {@code store}, and
- * {@code pd-ID}. Locked against a second process. Blocks on disk I/O, except where noted.
- * Thread-safe.
+ * The data directory of a server: {@code server} with its identity, membership and key,
+ * {@code store}, and {@code pd-ID}. Locked against a second process. Blocks on disk I/O, except
+ * where noted. Thread-safe.
  */
 public final class ServerDirectory implements AutoCloseable {
   private static final String KEY_FILE = "cluster-key";
+  private static final String MEMBERSHIP_FILE = "membership";
 
   private final Path root;
   private final DataDirectory own;
   private volatile ServerIdentity identity;
+  private volatile ServerMembership membership;
 
   private ServerDirectory(Path root, DataDirectory own) throws IOException {
     this.root = root;
     this.own = own;
+    membership = MembershipFile.read(own.path().resolve(MEMBERSHIP_FILE));
     Optional<byte[]> stored = own.readIdentity();
     if (stored.isPresent()) {
       identity = ServerIdentity.decode(new String(stored.get(), UTF_8));
@@ -105,6 +109,24 @@ public final class ServerDirectory implements AutoCloseable {
     identity = changed;
   }
 
+  /** Does not block. */
+  ServerMembership membership() {
+    return membership;
+  }
+
+  /** Replaces the membership. The change is durable when the method returns. */
+  synchronized void write(ServerMembership changed) {
+    if (changed.equals(membership)) {
+      return;
+    }
+    try {
+      MembershipFile.write(own.path().resolve(MEMBERSHIP_FILE), changed);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    membership = changed;
+  }
+
   /**
    * Each PD member and each rebuild has a directory of its own, so none is ever deleted or renamed.
    */
@@ -114,11 +136,18 @@ public final class ServerDirectory implements AutoCloseable {
         + (now.rebuild().isEmpty() ? "" : "-" + URLEncoder.encode(now.rebuild(), UTF_8)));
   }
 
-  /** Returns whether the store has data and the PD member, which starts before it, has none. */
+  /** Returns whether the server has run before, and its PD member has no data. */
   boolean lacksPlacementData() {
+    return (hasStoreData() || membership.getClusterId() != 0) && !hasPlacementData();
+  }
+
+  boolean hasStoreData() {
+    return FileStatus.exists(store(root).resolve("db"));
+  }
+
+  boolean hasPlacementData() {
     try {
-      return FileStatus.exists(store(root).resolve("db"))
-          && !MemberIdentityStore.exists(placement());
+      return MemberIdentityStore.exists(placement());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

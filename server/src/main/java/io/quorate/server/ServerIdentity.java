@@ -40,7 +40,7 @@ record ServerIdentity(
     INITIAL,
     /** Not yet added to the group. */
     CANDIDATE,
-    /** Was added later, or replaces its lost directory. */
+    /** Was added later. */
     JOINED
   }
 
@@ -72,6 +72,19 @@ record ServerIdentity(
         settings.isListed() ? Placement.INITIAL : Placement.NONE,
         settings.idIn(settings.initial()),
         settings.rebuild());
+  }
+
+  /**
+   * Returns the peer addresses of the PD group as this server's member knows it, without a member
+   * that it replaces.
+   */
+  Map<Long, String> group(String self) {
+    Map<Long, String> group = new TreeMap<>(members);
+    if (placement != Placement.NONE) {
+      group.values().removeIf(self::equals);
+      group.put(placementId, self);
+    }
+    return group;
   }
 
   /** Returns two lines: format and checksum, then the components as JSON. */

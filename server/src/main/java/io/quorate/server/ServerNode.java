@@ -16,13 +16,16 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
 import io.quorate.placement.node.SharedPorts;
+import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.proto.ServerMember;
 import io.quorate.region.oracle.OracleState;
 import io.quorate.server.ServerIdentity.Placement;
 import io.quorate.store.ServerPorts;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
+import io.quorate.store.StoreStartException;
 import io.quorate.store.listen.ProvisionalAccess;
 import io.quorate.store.placement.LocalMember;
 import java.security.SecureRandom;
@@ -35,7 +38,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +60,7 @@ public final class ServerNode implements AutoCloseable {
 
   private final ServerDirectory directory;
   private final Optional<ClusterKey> key;
+  private final Registration registration;
   private final DiscoveryService discovery;
   private final ServerPorts ports;
   private final StoreNode store;
@@ -92,30 +95,31 @@ public final class ServerNode implements AutoCloseable {
     this.parts = parts;
     directory = ServerDirectory.open(config.dataDir());
     parts.push(directory);
-    findCluster();
+    ServerMember claim = config.cluster().claim(config.member());
+    registration = new Registration(
+        claim,
+        directory,
+        ServerPorts.identityIn(ServerDirectory.store(config.dataDir())),
+        () -> placement.map(PlacementNode::incarnation).orElse(0L));
+    boolean restarts = directory.identity().stage() == Stage.MEMBER;
+    findCluster(claim);
     key = findKey();
     StoreConfig storeConfig = storeConfig();
-    discovery = new DiscoveryService(config.cluster(), directory::identity, directory.key());
+    discovery = discoveryService(directory.key());
     ports = new ServerPorts(storeConfig, config.clients(), config.peers(), metrics, parts);
     serveReferral();
     parts.push(this::stopPlacement);
-    if (directory.identity().placement() != Placement.NONE) {
+    store = startAdmitted(storeConfig, startStore, restarts);
+    parts.push(store);
+    if (directory.identity().placement() != Placement.NONE && placement.isEmpty()) {
       startPlacement(storeConfig);
     }
-    Registration registration = new Registration(config.member(), directory);
-    store = startStore.apply(() -> ports.startStore(
-        config.engine(),
-        config.clientTls(),
-        failure,
-        this::placementHealth,
-        registration::register,
-        localMember()));
-    parts.push(store);
     Futures.ignore(store.failure().thenAccept(failure::complete));
     // The store needs PD for its last requests, and closes the ports when it stops.
     parts.push(() -> placement.ifPresent(PlacementNode::handOver));
     MembershipLoop membership = new MembershipLoop(
         ServerPorts.membersOf(store),
+        config.cluster().self(),
         directory,
         this::onMembers,
         registration,
@@ -123,6 +127,52 @@ public final class ServerNode implements AutoCloseable {
         failure::complete);
     parts.push(membership);
     membership.run();
+  }
+
+  /** Starts the store, and before it a PD member that the election of a leader may need. */
+  private StoreNode startAdmitted(
+      StoreConfig storeConfig,
+      Function<Supplier<StoreNode>, StoreNode> startStore,
+      boolean restarts) {
+    ServerIdentity identity = directory.identity();
+    boolean candidate =
+        identity.placement() == Placement.CANDIDATE && !directory.hasPlacementData();
+    try (RestartLoop check = new RestartLoop(config, identity, discovery)) {
+      if (restarts) {
+        check.awaitStart(failure::complete);
+        // A later copy of the directory must look for this process here.
+        directory.write(identity.withMembers(members()));
+      }
+      if (identity.placement() != Placement.NONE && !candidate) {
+        startPlacement(storeConfig);
+      }
+      return startStore.apply(() -> ports.startStore(
+          config.engine(),
+          config.clientTls(),
+          failure,
+          this::placementHealth,
+          registration,
+          localMember()));
+    } catch (StoreStartException e) {
+      if (AdmissionRule.Refusal.in(String.valueOf(e.getMessage())).isPresent() && isUnused()) {
+        // The directory stays usable for the cluster that the operator has meant.
+        directory.write(ServerIdentity.empty(identity.incarnation(), Stage.NEW));
+        directory.writeKey("");
+      }
+      throw e;
+    }
+  }
+
+  /** Returns whether the directory has never taken part in a cluster. */
+  private boolean isUnused() {
+    return !directory.hasStoreData()
+        && !directory.hasPlacementData()
+        && registration.clusterId() == 0;
+  }
+
+  private DiscoveryService discoveryService(String generatedKey) {
+    return new DiscoveryService(
+        config.cluster(), directory, registration, () -> placement, generatedKey);
   }
 
   private LocalMember localMember() {
@@ -133,28 +183,24 @@ public final class ServerNode implements AutoCloseable {
             .map(window -> new OracleState(window.counter(), 0, 0, 0, window.term())));
   }
 
-  private void findCluster() {
+  private void findCluster(ServerMember claim) {
     SecureRandom random = new SecureRandom();
     byte[] secret = new byte[ClusterKey.MIN_BYTES];
     random.nextBytes(secret);
     StartRule rule = new StartRule(
         config.cluster(),
+        claim,
         random.nextLong(DRAWN_ID_MIN, 10 * DRAWN_ID_MIN),
         HexFormat.of().formatHex(secret));
     if (directory.identity().stage() != Stage.MEMBER) {
-      new DiscoveryLoop(config, directory, rule).run();
+      new DiscoveryLoop(config, directory, rule, discoveryService("")).run();
     }
     directory.write(rule.resume(directory.identity(), directory.lacksPlacementData()));
   }
 
   /** Returns the last known members of the PD group, and that of this server. */
   private Map<Long, String> members() {
-    ServerIdentity identity = directory.identity();
-    Map<Long, String> members = new TreeMap<>(identity.members());
-    if (identity.placement() != Placement.NONE) {
-      members.put(identity.placementId(), config.cluster().self());
-    }
-    return members;
+    return directory.identity().group(config.cluster().self());
   }
 
   private StoreConfig storeConfig() {

@@ -1,10 +1,14 @@
 package io.quorate.server;
 
 import io.quorate.model.PlacementTraffic;
+import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.placement.node.member.MemberChangeRule;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.ServerDescription;
 import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.proto.ServerMember;
+import io.quorate.proto.ServerTable;
 import io.quorate.server.ServerIdentity.Placement;
 import io.quorate.store.StoreStartException;
 import java.util.ArrayList;
@@ -14,18 +18,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a server creates a cluster or joins one, and whether it runs a PD member. Pure.
  *
  * <p>A new directory may replace a lost one, so a majority of new directories proves nothing. The
  * first server of the list creates a cluster only if all listed servers are new, and records their
- * incarnations. Any other directory can only join.
+ * incarnations. Any other directory can only join. Its PD member gets a new id, so that the lost
+ * one can never vote beside it.
  *
+ * @param claim of this server, without its directories
  * @param newId for a PD member that this server adds
  * @param newKey for a cluster that this server creates
  */
-record StartRule(ClusterSettings settings, long newId, String newKey) {
+record StartRule(ClusterSettings settings, ServerMember claim, long newId, String newKey) {
   /**
    * What one round of requests has found.
    *
@@ -50,6 +57,9 @@ record StartRule(ClusterSettings settings, long newId, String newKey) {
 
     /** Starts with this identity. The key is empty if the cluster has no generated one */
     record Start(ServerIdentity identity, String key) implements Step {}
+
+    /** Stops, and leaves the directory without a cluster. */
+    record Refuse(AdmissionRule.Refusal cause) implements Step {}
   }
 
   Step discover(ServerIdentity own, Findings found) {
@@ -69,6 +79,9 @@ record StartRule(ClusterSettings settings, long newId, String newKey) {
     if (own.stage() == Stage.NEW && settings.mayCreateCluster() && !showsCluster(found)) {
       return create(own, found);
     }
+    if (hasOtherToken(found)) {
+      return new Step.Refuse(AdmissionRule.Refusal.OTHER_TOKEN);
+    }
     boolean knowsKey = member.isPresent() || !settings.sharesKey();
     if (!settings.rebuild().isEmpty()) {
       return knowsKey
@@ -83,11 +96,36 @@ record StartRule(ClusterSettings settings, long newId, String newKey) {
         .filter(group -> knowsKey
             || group.getMembersList().stream()
                 .allMatch(each -> each.getPeerAddress().isEmpty()))
-        .<Step>map(group -> new Step.Start(join(own, group), key))
+        .<Step>map(group -> new Step.Start(join(own, group, records(found)), key))
         .orElseGet(
             () -> new Step.Wait(
                 showsCluster(found) ? Stage.JOINING : own.stage(),
                 "this server must join an existing cluster, but finds no PD leader: start the other servers"));
+  }
+
+  /**
+   * PD's leader checks the token, too, but has none before it records the servers. Only it knows
+   * who was just added.
+   */
+  private boolean hasOtherToken(Findings found) {
+    List<ServerMember> known = records(found).stream().anyMatch(server -> server.getToken() != 0)
+        ? records(found)
+        : members(found).map(ServerDescription::getClaim).toList();
+    return claim.getEntry() != ServerMember.Entry.LISTED_EXISTING
+        && !new AdmissionRule(known).acceptsToken(claim);
+  }
+
+  private static Stream<ServerDescription> members(Findings found) {
+    return found.servers().values().stream().filter(server -> server.getStage() == Stage.MEMBER);
+  }
+
+  /** Returns the newest records of the servers; empty if no server has sent any. */
+  private static List<ServerMember> records(Findings found) {
+    return members(found)
+        .map(ServerDescription::getTable)
+        .max(Comparator.comparingLong(ServerTable::getVersion))
+        .map(ServerTable::getServersList)
+        .orElse(List.of());
   }
 
   private static boolean showsCluster(Findings found) {
@@ -118,25 +156,26 @@ record StartRule(ClusterSettings settings, long newId, String newKey) {
             Stage.NEW, "the first server listens for an existing cluster before it creates one");
   }
 
-  private ServerIdentity join(ServerIdentity own, MembersResponse group) {
+  private ServerIdentity join(
+      ServerIdentity own, MembersResponse group, List<ServerMember> records) {
     Map<Long, String> members = group.getMembersList().stream()
         .collect(Collectors.toMap(PlacementMember::getMemberId, PlacementTraffic::peerAddress));
     ServerIdentity joined = own.withMembers(members);
-    long id = settings.idIn(members);
-    if (id != 0) {
-      // As a candidate, it also completes an addition that the loss of its directory has
-      // interrupted.
-      return joined.withPlacement(Placement.CANDIDATE, id);
-    }
-    return settings.isListed() && settings.existing()
-        ? joined.withPlacement(Placement.CANDIDATE, newId)
-        : joined;
+    Optional<ServerMember> predecessor =
+        new AdmissionRule(records).memberAt(claim).filter(member -> member.getStoreId() != 0);
+    boolean replaces = settings.idIn(members) != 0
+        || predecessor.filter(member -> member.getPlacementId() != 0).isPresent();
+    // An added member may start with the command line with which it once created the cluster.
+    boolean adds = settings.isListed()
+        && (settings.existing() || (!records.isEmpty() && predecessor.isEmpty()))
+        && members.size() < MemberChangeRule.MAX_VOTERS;
+    return replaces || adds ? joined.withPlacement(Placement.CANDIDATE, newId) : joined;
   }
 
   /**
    * Applies the settings of this start to a server that has a cluster.
    *
-   * @param lacksPlacementData whether only the store has data
+   * @param lacksPlacementData whether the server has run before, and its PD member has no data
    * @throws StoreStartException if the server must not start
    */
   ServerIdentity resume(ServerIdentity own, boolean lacksPlacementData) {
@@ -155,8 +194,6 @@ record StartRule(ClusterSettings settings, long newId, String newKey) {
       throw new StoreStartException(
           "the data of the only placement driver is missing: restore its directory, or start with --rebuild");
     }
-    return lost && own.placement() == Placement.INITIAL
-        ? own.withPlacement(Placement.JOINED, own.placementId())
-        : own;
+    return lost ? own.withPlacement(Placement.CANDIDATE, newId) : own;
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.ServerDescription;
 import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.proto.ServerMember;
 import io.quorate.server.ServerIdentity.Placement;
 import io.quorate.server.StartRule.Findings;
 import io.quorate.server.StartRule.Step;
@@ -38,16 +39,18 @@ class StartRuleTest {
 
   private static StartRule rule(String self, Map<Long, String> initial, String... options) {
     List<String> set = List.of(options);
+    ClusterSettings settings = new ClusterSettings(
+        self,
+        initial,
+        "token",
+        List.of(),
+        set.contains("existing"),
+        set.contains("add"),
+        true,
+        set.contains("rebuild") ? "r1" : "");
     return new StartRule(
-        new ClusterSettings(
-            self,
-            initial,
-            "token",
-            List.of(),
-            set.contains("existing"),
-            set.contains("add"),
-            true,
-            set.contains("rebuild") ? "r1" : ""),
+        settings,
+        settings.claim(ServerMember.newBuilder().addPeerUrls("http://" + self).build()),
         DRAWN,
         "new");
   }
@@ -114,11 +117,11 @@ class StartRuleTest {
   }
 
   @Test
-  void lostDiskKeepsItsMemberIdAndWaitsForTheKey() {
+  void lostDiskGetsAnotherPlacementIdAndWaitsForTheKey() {
     assertWaits(first.discover(EMPTY, running(Map.of(), THREE)), Stage.JOINING);
     assertThat(first.discover(EMPTY, running(Map.of("b:1", MEMBER), THREE)))
-        .isEqualTo(
-            new Step.Start(EMPTY.withMembers(THREE).withPlacement(Placement.CANDIDATE, 1), "old"));
+        .isEqualTo(new Step.Start(
+            EMPTY.withMembers(THREE).withPlacement(Placement.CANDIDATE, DRAWN), "old"));
   }
 
   @Test
@@ -138,7 +141,8 @@ class StartRuleTest {
   @Test
   void lostDirectoryOfPdNeverBeginsAGroupExceptByRebuild() {
     assertThat(first.resume(founder, false)).isEqualTo(founder);
-    assertThat(first.resume(founder, true).placement()).isEqualTo(Placement.JOINED);
+    assertThat(first.resume(founder, true))
+        .isEqualTo(founder.withPlacement(Placement.CANDIDATE, DRAWN));
     assertThatThrownBy(() -> first.resume(founder.withMembers(Map.of(1L, "a:1")), true))
         .hasMessageContaining("--rebuild");
 

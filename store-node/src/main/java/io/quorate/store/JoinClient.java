@@ -7,11 +7,14 @@ import io.quorate.model.GivenUp;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
+import io.quorate.proto.JoinStoreRequest;
 import io.quorate.proto.JoinStoreResponse;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.ServerMember;
 import io.quorate.store.serve.EnvelopeCheck;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,10 +58,11 @@ final class JoinClient {
    * Joins the cluster, or updates the addresses of a store that has joined before.
    *
    * @param self with the identity from the data directory
+   * @param server the claim of the server in which the store runs
    * @return the identity that PD confirmed, with the same incarnation
    * @throws StoreStartException if PD refuses the store, or is not reachable in time
    */
-  StoreIdentity join(StoreIdentity identity, StoreDescriptor self) {
+  StoreIdentity join(StoreIdentity identity, StoreDescriptor self, Optional<ServerMember> server) {
     long deadline = System.nanoTime() + config.pdTimeout().toNanos();
     repeat(deadline, placement::members);
     long cluster = placement.clusterId();
@@ -72,11 +76,15 @@ final class JoinClient {
     placement.identify(
         identity.joined() ? identity.clusterId() : cluster, self.id().value(), self.incarnation());
     long startedAt = System.nanoTime();
+    JoinStoreRequest.Builder request = JoinStoreRequest.newBuilder().setStore(Wire.store(self));
+    server.ifPresent(request::setServer);
     JoinStoreResponse response;
     try {
       response = repeat(
           deadline,
-          () -> placement.joinStore(self, Duration.ofNanos(System.nanoTime() - startedAt)));
+          () -> placement.joinStore(request
+              .setWaitedMs(Duration.ofNanos(System.nanoTime() - startedAt).toMillis())
+              .build()));
     } catch (StoreStartException e) {
       throw isRetired(identity)
           ? new StoreStartException(String.valueOf(e.getMessage()), self.id().value())

@@ -80,6 +80,10 @@ final class PartConfigs {
     ChannelFactory channels = ChannelFactory.ofPeer(
             transport(config, config.security().outbound()).withShared(threads), "store-cluster")
         .withRelays();
+    channels
+        .paths()
+        .ifPresent(paths -> paths.exclude(
+            config.addresses().announcedPeer(config.addresses().peer().port()).toString()));
     config.key().ifPresent(key -> channels.authenticate(new SystemTokens(key)));
     return channels;
   }

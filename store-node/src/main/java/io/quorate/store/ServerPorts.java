@@ -4,24 +4,22 @@ import io.grpc.ManagedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.client.placement.MembersClient;
-import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.gateway.http.SharedPort;
 import io.quorate.health.ProcessHealth;
-import io.quorate.model.StoreId;
 import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.store.listen.ListenAddress;
 import io.quorate.store.listen.ListenerHost;
 import io.quorate.store.listen.PlacementMethods;
 import io.quorate.store.placement.LocalMember;
+import java.nio.file.Path;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -92,14 +90,13 @@ public final class ServerPorts {
    * @param clientTls of the connections to the client ports of separate stores and older servers
    * @param failure completes with the reason if the store must stop waiting for PD
    * @param health returns the health of the server's PD member
-   * @param register records the server with its store, and returns its member id
    */
   public StoreNode startStore(
       StoreEngineConfig limits,
       Optional<TlsConfig> clientTls,
       CompletableFuture<String> failure,
       Supplier<ProcessHealth> health,
-      BiFunction<PlacementClient, StoreId, CompletableFuture<Long>> register,
+      StoreOwner owner,
       LocalMember member) {
     Endpoint self =
         Endpoint.parse(config.addresses().announcedPeer(ports.peers().port()).toString());
@@ -115,8 +112,13 @@ public final class ServerPorts {
             clientTls.isPresent(),
             failure,
             health,
-            register,
+            owner,
             member));
+  }
+
+  /** Returns the identity in the directory of a store; empty if it has none. Blocks on disk I/O. */
+  public static Optional<StoreIdentity> identityIn(Path storeDirectory) {
+    return StoreIdentityStore.peek(storeDirectory);
   }
 
   /** Returns a client for PD's members on the store's connections. */

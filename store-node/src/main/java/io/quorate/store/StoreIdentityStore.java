@@ -4,6 +4,7 @@ import io.quorate.raft.storage.DataDirectory;
 import io.quorate.raft.storage.DataLossException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -34,6 +35,16 @@ final class StoreIdentityStore implements AutoCloseable {
       return new StoreIdentityStore(DataDirectory.open(directory, IDENTITY, "store"));
     } catch (DataDirectory.RefusedException e) {
       throw new StoreStartException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Reads the identity without creating the directory. */
+  static Optional<StoreIdentity> peek(Path directory) {
+    if (!Files.exists(directory.resolve(IDENTITY))) {
+      return Optional.empty();
+    }
+    try (StoreIdentityStore store = open(directory)) {
+      return store.read();
     }
   }
 

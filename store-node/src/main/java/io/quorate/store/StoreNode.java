@@ -11,6 +11,7 @@ import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.concurrent.Termination;
 import io.quorate.gateway.EtcdGateway;
+import io.quorate.gateway.maintenance.LastKnownCluster;
 import io.quorate.health.HealthProbe;
 import io.quorate.health.ProcessHealth;
 import io.quorate.health.ProcessHealth.Condition;
@@ -171,8 +172,8 @@ public final class StoreNode implements AutoCloseable {
     channels = closeLater(PartConfigs.peerChannels(config, ports.peerLoops()));
     placement = closeLater(PlacementClient.connect(PartConfigs.placement(config, known), channels));
     JoinClient joining = new JoinClient(placement, config, process.failure());
-    identity = joining.join(known, descriptor(known));
-    memberId = joining.repeat(() -> process.memberId().apply(placement, identity.store()));
+    identity = joining.join(known, descriptor(known), process.owner().claim(known));
+    memberId = joining.repeat(() -> process.owner().register(placement, identity));
 
     RegionReporter reporter = new RegionReporter();
     engine = closeLater(openEngine(limits, directory, reporter));
@@ -221,7 +222,7 @@ public final class StoreNode implements AutoCloseable {
     parts.push(watchIsolation());
     parts.push(StoreRelays.serve(config, process.clientTls(), ports, addresses, placement)
         .bind(metrics, channels));
-    logReady();
+    logStart();
   }
 
   private StoreService storeService(EnvelopeCheck envelopes) {
@@ -245,12 +246,18 @@ public final class StoreNode implements AutoCloseable {
     StoreMetrics.bind(metrics, channels, heartbeats::placementSilence);
     ports.peers().serve(new PeerStatusService(heartbeats::placementSilence));
     return IsolationLoop.start(
-        config, identity.store(), engine, addresses, channels, heartbeats::placementSilence);
+        config,
+        identity.store(),
+        engine,
+        addresses,
+        channels,
+        heartbeats::placementSilence,
+        readiness);
   }
 
-  private void logReady() {
+  private void logStart() {
     LOG.info(
-        "store ready: store={} cluster={} incarnation={} regions={} clients={} peers={} data={}",
+        "store started: store={} cluster={} incarnation={} regions={} clients={} peers={} data={}",
         identity.store(),
         EnvelopeCheck.hex(identity.clusterId()),
         EnvelopeCheck.hex(identity.incarnation()),
@@ -371,6 +378,7 @@ public final class StoreNode implements AutoCloseable {
             memory),
         readiness::health);
     probe = gateway.health();
+    gateway.lastKnown().follow(this::stateWithoutLeader);
 
     parts.push(gateway);
     tenants.include("etcd", gateway.gate());
@@ -383,6 +391,22 @@ public final class StoreNode implements AutoCloseable {
     ports.clients().onStop(gateway::endStreams);
     ports.http().serve(gateway::http);
     parts.push(namespaces.listen(gateway, new GrpcMetrics(metrics), ports.clients()));
+  }
+
+  /**
+   * Two heartbeats and a half without a response leave time for an answer within the 5 s of
+   * etcdctl.
+   */
+  private Optional<LastKnownCluster.State> stateWithoutLeader() {
+    return heartbeats
+                .placementSilence()
+                .compareTo(config.storeBeat().multipliedBy(5).dividedBy(2))
+            < 0
+        ? Optional.empty()
+        : Optional.of(new LastKnownCluster.State(
+            process.owner().knownMembers(),
+            heartbeats.diskUse().files(),
+            heartbeats.diskUse().live()));
   }
 
   /**

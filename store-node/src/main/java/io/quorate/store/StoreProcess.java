@@ -1,20 +1,17 @@
 package io.quorate.store;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.InProcessEndpoint;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.health.ProcessHealth;
-import io.quorate.model.StoreId;
 import io.quorate.store.placement.LocalMember;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,8 +26,7 @@ import java.util.function.Supplier;
  * @param advertisesTls whether the advertised client address has TLS
  * @param failure completes with the reason if the store must stop waiting for PD
  * @param health returns the health of the other parts of the process
- * @param memberId returns the id of the process in etcd's API, when its store has joined and before
- *     it serves
+ * @param owner the server in which the store runs
  * @param member the PD member in the process
  */
 record StoreProcess(
@@ -41,7 +37,7 @@ record StoreProcess(
     boolean advertisesTls,
     CompletableFuture<String> failure,
     Supplier<ProcessHealth> health,
-    BiFunction<PlacementClient, StoreId, CompletableFuture<Long>> memberId,
+    StoreOwner owner,
     LocalMember member) {
   /**
    * Returns the transport of the store's own client.
@@ -72,7 +68,7 @@ record StoreProcess(
         config.security().clients().isPresent(),
         new CompletableFuture<>(),
         () -> ProcessHealth.GOOD,
-        (placement, store) -> CompletableFuture.completedFuture(store.value()),
+        StoreOwner.NONE,
         LocalMember.NONE);
   }
 }

@@ -124,7 +124,13 @@ final class EtcdFlags {
     harmless("a port can be bound again at once, and by one process only", """
         socket-reuse-port socket-reuse-address
         """);
-    harmless("tokens are signed with the cluster key", "auth-token");
+    add(
+        (name, value) -> value.matches("(.*,)?\\s*ttl=.*")
+            ? new Effect.Refused(
+                "remove ttl=, and set --auth-token-ttl, which counts from the last use of a token")
+            : new Effect.Harmless("tokens are signed with the cluster key"),
+        /* needsValue= */ false,
+        "auth-token");
     harmless("passwords are hashed at a fixed cost", "bcrypt-cost");
     harmless("logs go to standard error, and QUORATE_LOG sets their level", """
         logger log-level log-format log-output log-outputs log-package-levels debug enable-log-rotation

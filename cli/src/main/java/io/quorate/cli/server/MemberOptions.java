@@ -83,15 +83,15 @@ final class MemberOptions {
       paramLabel = "STATE",
       defaultValue = "new",
       description =
-          "new, or existing: never create a cluster, and add a placement driver to it if this server is in --initial-cluster. Default: ${DEFAULT-VALUE}.")
+          "new, or existing: never create a cluster. A server that is in --initial-cluster joins a running cluster only after 'etcdctl member add', and adds a placement driver. Default: ${DEFAULT-VALUE}.")
   private String state = "";
 
   @Option(
       names = "--initial-cluster-token",
       paramLabel = "TEXT",
-      defaultValue = "etcd-cluster",
+      defaultValue = ClusterSettings.DEFAULT_TOKEN,
       description =
-          "Only servers with the same token create a cluster together. Default: ${DEFAULT-VALUE}.")
+          "Only servers with the same token create a cluster together. A cluster refuses a new server that names another token. Default: ${DEFAULT-VALUE}.")
   private String token = "";
 
   @Option(
@@ -204,7 +204,7 @@ final class MemberOptions {
     if (Set.copyOf(members.values()).size() < members.size()) {
       throw new IllegalArgumentException(option + " has the same URL under two names");
     }
-    if (members.size() > MEMBERS_MAX) {
+    if (members.size() > MEMBERS_MAX && (!state.equals("existing") || !rebuild.isEmpty())) {
       throw new IllegalArgumentException(option + " has more than " + MEMBERS_MAX
           + " servers: list three or five; the others join them as stores");
     }

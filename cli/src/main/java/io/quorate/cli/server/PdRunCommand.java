@@ -12,6 +12,7 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
 import io.quorate.placement.node.member.FoundingGuard;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ import picocli.CommandLine.Spec;
       "The options of a new cluster apply only when the cluster is created. Use the same values for all placement drivers."
     })
 public final class PdRunCommand implements Callable<Integer> {
+  /** Without a leader after this time, the other members are down. */
+  private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
+
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -143,7 +147,18 @@ public final class PdRunCommand implements Callable<Integer> {
                     pd -> HealthProbe.of(pd::health)),
             pd ->
                 "placement driver " + id + " listens on " + pd.node().address() + pd.metricsText(),
-            pd -> pd.node().failure());
+            pd -> pd.node().failure(),
+            pd -> HealthProbe.of(pd.node()::health),
+            readyRule());
+  }
+
+  /**
+   * A new member waits for the other ones, or for 'pd add', which the operator starts only
+   * afterwards.
+   */
+  private ReadyRule readyRule() {
+    ReadyRule rule = ReadyRule.of(ReadyRule.CAUGHT_UP, raft.dataDir().resolve("db"), ELECTION_MAX);
+    return rejoin || (!join && rule.outageMax().isPresent()) ? rule : ReadyRule.AT_ONCE;
   }
 
   /** Returns the configuration from the command line and the file. */

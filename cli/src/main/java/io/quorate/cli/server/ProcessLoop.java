@@ -1,14 +1,20 @@
 package io.quorate.cli.server;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.health.HealthProbe;
+import io.quorate.health.ProcessHealth;
+import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.store.StoreStartException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
@@ -17,6 +23,8 @@ import picocli.CommandLine;
  */
 public final class ProcessLoop {
   private static final Duration SPACE_CHECK_PERIOD = Duration.ofSeconds(2);
+  private static final Duration READY_CHECK_PERIOD = Duration.ofMillis(100);
+  private static final Duration STATUS_PERIOD = Duration.ofSeconds(10);
 
   private final PrintWriter out;
   private final PrintWriter err;
@@ -32,8 +40,23 @@ public final class ProcessLoop {
     return run(what, start, ready, running -> new CompletableFuture<>());
   }
 
+  /** Same, for a server that is ready as soon as it has started. */
+  <T extends AutoCloseable> int run(
+      String what,
+      Supplier<T> start,
+      Function<T, String> ready,
+      Function<T, CompletableFuture<String>> failure) {
+    return run(
+        what,
+        start,
+        ready,
+        failure,
+        running -> HealthProbe.of(() -> ProcessHealth.GOOD),
+        ReadyRule.AT_ONCE);
+  }
+
   /**
-   * Starts the server, prints that it is ready, and waits for SIGTERM, SIGINT or its failure. Then
+   * Starts the server, prints when it is ready, and waits for SIGTERM, SIGINT or its failure. Then
    * closes it cleanly. After a failure by a full disk, starts it again in this process when there
    * is free space.
    *
@@ -44,23 +67,70 @@ public final class ProcessLoop {
       String what,
       Supplier<T> start,
       Function<T, String> ready,
-      Function<T, CompletableFuture<String>> failure) {
+      Function<T, CompletableFuture<String>> failure,
+      Function<T, HealthProbe> health,
+      ReadyRule rule) {
     AtomicReference<@Nullable T> current = new AtomicReference<>();
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> close(what, current.getAndSet(null)), "quorate-stop"));
     while (true) {
-      T running = startOnceThereIsSpace(what, start);
+      T running;
+      try {
+        running = startOnceThereIsSpace(what, start);
+      } catch (StoreStartException e) {
+        if (!isRemoval(String.valueOf(e.getMessage()))) {
+          throw e;
+        }
+        print(what + " cannot start: " + e.getMessage());
+        return ExitCode.OK;
+      }
       current.set(running);
-      out.println(ready.apply(running) + "; ready");
-      out.flush();
-      SystemdNotifier.notifyReady(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
-      String reason = failure.apply(running).join();
+      CompletableFuture<String> failed = failure.apply(running);
+      if (awaitReady(health.apply(running), rule, () -> failed.isDone() || current.get() == null)) {
+        out.println(ready.apply(running) + "; ready");
+        out.flush();
+        SystemdNotifier.notifyReady(notifySocket());
+      }
+      String reason = failed.join();
       print(what + " cannot continue: " + reason);
       if (!FullDisk.isCause(reason)) {
-        return ExitCode.NOT_STARTED;
+        return isRemoval(reason) ? ExitCode.OK : ExitCode.NOT_STARTED;
       }
       close(what, current.getAndSet(null));
     }
+  }
+
+  /**
+   * As in etcd, a removed member ends without an error, so that its supervisor does not restart it.
+   */
+  private static boolean isRemoval(String reason) {
+    return reason.contains(AdmissionRule.Refusal.REMOVED.message());
+  }
+
+  /** Returns false if the server has ended before it was ready. */
+  private static boolean awaitReady(HealthProbe probe, ReadyRule rule, BooleanSupplier ended) {
+    long servedAt = System.nanoTime();
+    long reportedAt = servedAt;
+    while (!ended.getAsBoolean()) {
+      ProcessHealth health = probe.check(rule.question()).join();
+      long now = System.nanoTime();
+      servedAt = ReadyRule.isOutage(health) ? servedAt : now;
+      String pending = rule.pending(health, Duration.ofNanos(now - servedAt));
+      if (pending.isEmpty()) {
+        return true;
+      }
+      if (now - reportedAt >= STATUS_PERIOD.toNanos()) {
+        reportedAt = now;
+        LoggerFactory.getLogger(ProcessLoop.class).info("still starting: cause={}", pending);
+        SystemdNotifier.notifyStarting(notifySocket(), STATUS_PERIOD.multipliedBy(3));
+      }
+      LockSupport.parkNanos(READY_CHECK_PERIOD.toNanos());
+    }
+    return false;
+  }
+
+  private static String notifySocket() {
+    return System.getenv().getOrDefault("NOTIFY_SOCKET", "");
   }
 
   private <T> T startOnceThereIsSpace(String what, Supplier<T> start) {

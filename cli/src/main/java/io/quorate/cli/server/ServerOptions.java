@@ -46,6 +46,9 @@ final class ServerOptions {
   private @Nullable Path config;
 
   ServerTlsOptions tls() {
+    if (key.file().isPresent()) {
+      tls.setKeyed();
+    }
     return tls;
   }
 

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,9 +47,6 @@ public final class ServerRunCommand implements Callable<Integer> {
 
   /** The other machines may start much later, and this server's PD member must run meanwhile. */
   private static final Duration PD_TIMEOUT = Duration.ofDays(1);
-
-  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration HEALTH_PAUSE = Duration.ofMillis(50);
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -104,7 +100,13 @@ public final class ServerRunCommand implements Callable<Integer> {
                 .start(
                     registry -> start(config, registry), ServerNode::failure, ServerNode::health),
             running -> running.node().summary() + running.metricsText(),
-            running -> running.node().failure());
+            running -> running.node().failure(),
+            running -> running.node().health(),
+            ReadyRule.of(
+                // A probe that follows the report of a single server must succeed.
+                config.cluster().isSingle() ? HealthQuestion.READY : HealthQuestion.STARTED,
+                ServerDirectory.store(config.dataDir()).resolve("db"),
+                ReadyRule.OUTAGE_MAX));
   }
 
   private ServerNode start(ServerConfig config, MeterRegistry registry) {
@@ -112,37 +114,20 @@ public final class ServerRunCommand implements Callable<Integer> {
     MeterRegistry scraped = registry instanceof PrometheusMeterRegistry
         ? registry
         : new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    ServerNode node = ServerNode.start(
+    return ServerNode.start(
         config,
         scraped,
         start -> retired.start(
             ServerDirectory.store(config.dataDir()), spec.commandLine().getErr(), start));
-    if (config.cluster().isSingle()) {
-      awaitHealth(node);
-    }
-    return node;
-  }
-
-  /**
-   * A probe that follows the report of readiness must succeed. A single server needs one more
-   * heartbeat for that.
-   */
-  private static void awaitHealth(ServerNode node) {
-    long deadline = System.nanoTime() + HEALTH_TIMEOUT.toNanos();
-    while (System.nanoTime() - deadline < 0
-        && !node.failure().isDone()
-        && !node.health()
-            .check(HealthQuestion.READY)
-            .join()
-            .problem(HealthQuestion.READY)
-            .isEmpty()) {
-      LockSupport.parkNanos(HEALTH_PAUSE.toNanos());
-    }
   }
 
   /** Returns the configuration from the command line and the file. */
   public ServerConfig config() {
     ServerTlsOptions tls = server.tls();
+    if (member.peerUrls().get(0).tls()) {
+      // The servers generate a key unless they have one.
+      tls.setKeyed();
+    }
     List<ListenAddress> clients = clientAddresses();
     List<ListenAddress> peers = listening(
         member.peerUrls(), tls.peers(), Protocols.ALL, "--peer-cert-file and --peer-key-file");

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -136,6 +137,8 @@ final class ServerTlsOptions {
   @Mixin
   private TlsProtocolOptions protocols = new TlsProtocolOptions();
 
+  private boolean keyed;
+
   /** Returns the restrictions of all outgoing connections. */
   TlsPolicy outboundPolicy() {
     return protocols
@@ -168,10 +171,7 @@ final class ServerTlsOptions {
       throw new IllegalArgumentException(
           "--client-cert-auth contradicts --allow-clients-without-cert: remove one of them");
     }
-    if (!demandsCertificates()
-        && (clientCrlFile != null
-            || !names(clientAllowedNames).isEmpty()
-            || !names(clientAllowedHosts).isEmpty())) {
+    if (!demandsCertificates() && (clientCrlFile != null || restrictsClientNames())) {
       throw new IllegalArgumentException(
           "--client-crl-file or --client-cert-allowed-* needs client certificates: set --trusted-ca-file or --client-cert-auth");
     }
@@ -183,15 +183,35 @@ final class ServerTlsOptions {
         .allowedHosts(clientAllowedHosts)
         .build();
     // A revoked client must not pass as a cluster process.
-    TlsPolicy ofPeers = peerPolicy().revocationLists(files(clientCrlFile)).build();
-    return own.map(identity -> new ListenerTls(
+    TlsPolicy.Builder ofPeers = peerPolicy().revocationLists(files(clientCrlFile));
+    Function<TlsPolicy, Optional<ListenerTls>> port = peers -> own.map(identity -> new ListenerTls(
         identity,
         Optional.ofNullable(trustedCaFile),
         demandsCertificates(),
         namesUsers(),
         peerTrusted(),
         ofClients,
-        new ListenerTls.Peers(ofPeers, servesPeers)));
+        new ListenerTls.Peers(peers, servesPeers)));
+    Optional<ListenerTls> configured = port.apply(ofPeers.build());
+    // Neither a key, an authority nor a name would tell a refused client from a cluster process.
+    return !keyed
+            && restrictsClientNames()
+            && !restrictsPeerNames()
+            && configured.filter(ListenerTls::sharesAuthority).isPresent()
+        ? port.apply(ofPeers
+            .allowedCommonNames(clientAllowedNames)
+            .allowedHosts(clientAllowedHosts)
+            .build())
+        : configured;
+  }
+
+  /** Declares that callers which are no clients must prove the cluster key. */
+  void setKeyed() {
+    keyed = true;
+  }
+
+  private boolean restrictsClientNames() {
+    return !names(clientAllowedNames).isEmpty() || !names(clientAllowedHosts).isEmpty();
   }
 
   private boolean namesUsers() {

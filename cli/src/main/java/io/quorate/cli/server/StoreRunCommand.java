@@ -94,7 +94,10 @@ public final class StoreRunCommand implements Callable<Integer> {
                 + running.node().clientAddress() + ", stores on "
                 + running.node().peerAddress()
                 + running.metricsText(),
-            running -> running.node().failure());
+            running -> running.node().failure(),
+            running -> running.node().health(),
+            ReadyRule.of(
+                ReadyRule.CAUGHT_UP, parsed.dataDir().resolve("db"), ReadyRule.OUTAGE_MAX));
   }
 
   /** Returns the configuration from the command line and the file. */

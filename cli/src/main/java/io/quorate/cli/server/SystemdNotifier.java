@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.quorate.client.transport.IoThreads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -28,11 +29,22 @@ final class SystemdNotifier {
    *     service manager
    */
   static void notifyReady(String socket) {
+    report(socket, "READY=1");
+  }
+
+  /**
+   * Asks for more time: a server that copies its replicas may need longer than the unit's timeout.
+   */
+  static void notifyStarting(String socket, Duration further) {
+    report(socket, "EXTEND_TIMEOUT_USEC=" + further.toMillis() * 1_000);
+  }
+
+  private static void report(String socket, String message) {
     if (socket.isEmpty()) {
       return;
     }
     try {
-      send(new DomainSocketAddress(socket.replaceFirst("^@", "\0")), "READY=1");
+      send(new DomainSocketAddress(socket.replaceFirst("^@", "\0")), message);
     } catch (IOException e) {
       LoggerFactory.getLogger(SystemdNotifier.class)
           .warn(

@@ -121,4 +121,21 @@ class ServerTlsOptionsTest {
     assertThat(server.tls.outbound().orElseThrow().alsoTrusted()).contains(Path.of("clients"));
     assertThat(server.tls.peers().orElseThrow().alsoTrusted()).isEmpty();
   }
+
+  @Test
+  void refusedClientIsNoClusterProcessOfTheSameAuthority() {
+    Server server = new Server();
+    new CommandLine(server)
+        .parseArgs(
+            "--cert-file=c",
+            "--key-file=k",
+            "--trusted-ca-file=../client-sdk/src/test/resources/tls/ec.crt",
+            "--client-cert-allowed-cn=app");
+    TlsPolicy.Builder ofPeers = TlsPolicy.builder().checksAddress(true);
+    TlsPolicy unrestricted = ofPeers.build();
+    assertThat(server.tls.clients().orElseThrow().peers().policy())
+        .isEqualTo(ofPeers.allowedCommonNames(List.of("app")).build());
+    server.tls.setKeyed();
+    assertThat(server.tls.clients().orElseThrow().peers().policy()).isEqualTo(unrestricted);
+  }
 }

@@ -233,13 +233,21 @@ public final class PlacementClient implements AutoCloseable {
    *     whether another store with the same address is live
    */
   public CompletableFuture<JoinStoreResponse> joinStore(StoreDescriptor store, Duration waited) {
+    return joinStore(JoinStoreRequest.newBuilder()
+        .setStore(Wire.store(store))
+        .setWaitedMs(waited.toMillis())
+        .build());
+  }
+
+  /**
+   * Same, with a request that lacks only its envelope.
+   *
+   * @hidden
+   */
+  public CompletableFuture<JoinStoreResponse> joinStore(JoinStoreRequest join) {
     return request(
         PlacementServiceGrpc.getJoinStoreMethod(),
-        envelope -> JoinStoreRequest.newBuilder()
-            .setEnvelope(envelope)
-            .setStore(Wire.store(store))
-            .setWaitedMs(waited.toMillis())
-            .build(),
+        envelope -> join.toBuilder().setEnvelope(envelope).build(),
         JoinStoreResponse::getError);
   }
 

@@ -53,6 +53,7 @@ public final class PathSelector implements AutoCloseable {
   private final Map<String, Search> searches = new ConcurrentHashMap<>();
   private final Set<SwitchingChannel> channels = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
+  private volatile String self = "";
 
   /** The most recently added is the last. */
   @GuardedBy("itself")
@@ -88,6 +89,11 @@ public final class PathSelector implements AutoCloseable {
         candidates.remove(candidates.iterator().next());
       }
     }
+  }
+
+  /** Keeps the address of this process from serving as its relay, which would use the same link. */
+  public void exclude(String ownAddress) {
+    self = ownAddress;
   }
 
   /**
@@ -194,7 +200,9 @@ public final class PathSelector implements AutoCloseable {
       all = new ArrayList<>(candidates);
     }
     // A candidate that is only suspect stays: several addresses can become suspect at once.
-    all.removeIf(candidate -> candidate.equals(target) || !pathTo(candidate).equals(Path.DIRECT));
+    all.removeIf(candidate -> candidate.equals(target)
+        || candidate.equals(self)
+        || !pathTo(candidate).equals(Path.DIRECT));
     Collections.shuffle(all);
     return all.subList(0, Math.min(all.size(), RELAYS_PER_ROUND));
   }

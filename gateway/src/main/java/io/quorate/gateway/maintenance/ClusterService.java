@@ -26,8 +26,10 @@ import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.MemberRemoveResponse;
 import io.quorate.proto.etcd.MemberUpdateRequest;
 import io.quorate.proto.etcd.MemberUpdateResponse;
+import io.quorate.proto.etcd.ResponseHeader;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -44,6 +46,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final String scheme;
   private final int namespace;
   private final MemberChanges changes;
+  private final LastKnownCluster lastKnown;
 
   /**
    * Creates the service.
@@ -51,7 +54,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
    * @param scheme scheme of the URLs that PD has not recorded: {@code http} or {@code https}
    */
   public ClusterService(
-      QuorateClient client, ResponseHeaders headers, String scheme, int namespace) {
+      QuorateClient client,
+      ResponseHeaders headers,
+      String scheme,
+      int namespace,
+      LastKnownCluster lastKnown) {
+    this.lastKnown = lastKnown;
     this.namespace = namespace;
     this.changes = new MemberChanges(client.placement());
     this.client = client;
@@ -63,7 +71,15 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
     // Clients such as Patroni follow this list, and must stay in their namespace.
     int port = NamespaceSelector.currentPort();
-    UnaryResponder.send(out, () -> list(port));
+    UnaryResponder.send(
+        out,
+        () -> request.getLinearizable()
+            ? list(port)
+            : lastKnown.orLocal(
+                list(port),
+                known -> Optional.of(known.members())
+                    .filter(members -> !members.isEmpty())
+                    .map(members -> list(headers.atNewestKnown(), members, port))));
   }
 
   @Override
@@ -172,11 +188,15 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     return members()
         .thenCombine(
             client.placement().oracle().current(),
-            (members, now) -> MemberListResponse.newBuilder()
-                .setHeader(headers.at(now.revision()))
-                .addAllMembers(
-                    members.stream().map(server -> member(server, port)).toList())
-                .build());
+            (members, now) -> list(headers.at(now.revision()), members, port));
+  }
+
+  private static MemberListResponse list(
+      ResponseHeader header, List<ServerMember> members, int port) {
+    return MemberListResponse.newBuilder()
+        .setHeader(header)
+        .addAllMembers(members.stream().map(server -> member(server, port)).toList())
+        .build();
   }
 
   /** @param port of the caller's namespace; 0: the client port */

@@ -39,6 +39,7 @@ import io.quorate.proto.etcd.HashResponse;
 import io.quorate.proto.etcd.MaintenanceGrpc;
 import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.MoveLeaderResponse;
+import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
 import io.quorate.proto.etcd.StatusRequest;
@@ -67,9 +68,15 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final QuorateClient client;
   private final ResponseHeaders headers;
   private final RequestMemory memory;
+  private final LastKnownCluster lastKnown;
   private final Semaphore scans = new Semaphore(SCANS_MAX);
 
-  public MaintenanceService(QuorateClient client, ResponseHeaders headers, RequestMemory memory) {
+  public MaintenanceService(
+      QuorateClient client,
+      ResponseHeaders headers,
+      RequestMemory memory,
+      LastKnownCluster lastKnown) {
+    this.lastKnown = lastKnown;
     this.memory = memory;
     this.client = client;
     this.headers = headers;
@@ -82,12 +89,38 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
           .placement()
           .lookup(Bytes.EMPTY)
           .thenApply(listing -> listing.regions().stream().findFirst());
-      return client
-          .placement()
-          .stores()
-          .thenCombine(first, Seen::new)
-          .thenCombine(client.placement().oracle().current(), this::status);
+      return lastKnown.orLocal(
+          client
+              .placement()
+              .stores()
+              .thenCombine(first, Seen::new)
+              .thenCombine(client.placement().oracle().current(), this::status),
+          known -> Optional.of(statusWithoutLeader(known)));
     });
+  }
+
+  /** As in etcd, the leader is 0, and the errors say why. */
+  private StatusResponse statusWithoutLeader(LastKnownCluster.State known) {
+    ResponseHeader header = headers.atNewestKnown();
+    return StatusResponse.newBuilder()
+        .setHeader(header)
+        .setVersion(VERSION)
+        .setStorageVersion(CLUSTER_VERSION)
+        .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+        .setRaftTerm(header.getRaftTerm())
+        .setRaftIndex(header.getRevision())
+        .setRaftAppliedIndex(header.getRevision())
+        .setDbSize(Math.max(1, known.fileBytes()))
+        .setDbSizeInUse(known.liveBytes())
+        .setIsLearner(isLearner(known.members()))
+        .addErrors("etcdserver: no leader")
+        .build();
+  }
+
+  private boolean isLearner(List<ServerMember> members) {
+    return members.stream()
+        .anyMatch(member -> member.getMemberId() == headers.member()
+            && member.getRole() == ServerMember.Role.LEARNER);
   }
 
   /** Input of a status response. */
@@ -121,11 +154,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       status.setRaftTerm(Math.max(1, region.term()));
     });
     placementLeader(seen.stores()).ifPresent(status::setLeader);
-    return status
-        .setIsLearner(ServerMembers.of(seen.stores()).stream()
-            .anyMatch(member -> member.getMemberId() == headers.member()
-                && member.getRole() == ServerMember.Role.LEARNER))
-        .build();
+    return status.setIsLearner(isLearner(ServerMembers.of(seen.stores()))).build();
   }
 
   /**

@@ -10,6 +10,7 @@ import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.UpdateSchedulerOverrides;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.MemberAddresses;
+import io.quorate.placement.node.member.MemberDiskLoop;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.placement.node.member.PlacementHandover;
 import io.quorate.placement.oracle.RevisionWindow;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,7 @@ public final class PlacementNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementNode.class);
 
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration RUNNING_SILENCE_MAX = Duration.ofSeconds(3);
 
   private final PlacementConfig config;
   private final PlacementGroup group;
@@ -50,6 +53,7 @@ public final class PlacementNode implements AutoCloseable {
   private final String address;
   private final Storage storage;
   private final MemberAddresses addresses;
+  private final MemberDiskLoop heartbeats;
 
   /** The parts that keep the member's state on its disk. */
   record Storage(
@@ -62,7 +66,9 @@ public final class PlacementNode implements AutoCloseable {
       Deque<AutoCloseable> parts,
       String address,
       Storage storage,
-      MemberAddresses addresses) {
+      MemberAddresses addresses,
+      MemberDiskLoop heartbeats) {
+    this.heartbeats = heartbeats;
     this.addresses = addresses;
     this.storage = storage;
     this.config = config;
@@ -194,6 +200,19 @@ public final class PlacementNode implements AutoCloseable {
     addresses.learn(members);
   }
 
+  /**
+   * Returns the addresses of the other placement drivers whose heartbeats have arrived in the last
+   * seconds, by id.
+   */
+  public Map<Long, String> runningMembers() {
+    return addresses.of(heartbeats.reportedWithin(RUNNING_SILENCE_MAX));
+  }
+
+  /** Returns the random number of the data directory. */
+  public long incarnation() {
+    return storage.identity().identity().incarnation();
+  }
+
   public long memberId() {
     return config.memberId();
   }
@@ -258,8 +277,8 @@ public final class PlacementNode implements AutoCloseable {
         .run(HANDOVER_TIMEOUT, config.electionTimeout());
   }
 
-  /** Moves the leadership, if this member has it, to the preferred zone. */
-  void moveToZoneOf(Set<Long> members) {
+  /** Moves the leadership, if this member has it, to one of the members. */
+  void moveLeadershipTo(Set<Long> members) {
     handOver(replica -> members.contains(replica.store()));
   }
 

@@ -33,6 +33,7 @@ import io.quorate.placement.node.member.MemberJoinLoop;
 import io.quorate.placement.node.member.MemberService;
 import io.quorate.placement.node.member.PreferredZoneLoop;
 import io.quorate.placement.node.member.ServerService;
+import io.quorate.placement.node.member.UnreachableLeaderLoop;
 import io.quorate.placement.node.recovery.RecoveryHost;
 import io.quorate.placement.node.recovery.RecoveryService;
 import io.quorate.placement.node.security.AuditInterceptor;
@@ -164,7 +165,7 @@ final class PlacementNodeAssembly {
     logStart(address, group.addresses());
     PlacementNode.Storage storage = new PlacementNode.Storage(identity, space, db, host);
     PlacementNode node =
-        new PlacementNode(config, group, failure, open, address, storage, addresses);
+        new PlacementNode(config, group, failure, open, address, storage, addresses, disks);
     startHandovers(node, group, disks);
     return node;
   }
@@ -182,16 +183,18 @@ final class PlacementNodeAssembly {
   }
 
   /**
-   * Starts the loops that move the leadership away from a full disk, and into the preferred zone.
+   * Starts the loops that move the leadership away from a full disk or a closed port, and into the
+   * preferred zone.
    */
   private void startHandovers(PlacementNode node, PlacementGroup group, MemberDiskLoop disks) {
     disks.start(node::leaveLeadershipTo);
+    open.push(new UnreachableLeaderLoop(group.log(), disks, node::moveLeadershipTo));
     config
         .scheduleConfig()
         .preferredZones()
         .ofCluster()
         .ifPresent(zone ->
-            open.push(new PreferredZoneLoop(group, zone, disks::disks, node::moveToZoneOf)));
+            open.push(new PreferredZoneLoop(group, zone, disks::disks, node::moveLeadershipTo)));
   }
 
   private MemberService memberService(
@@ -253,7 +256,7 @@ final class PlacementNodeAssembly {
   }
 
   private RaftHost openHost(RaftConfig raftConfig, RaftDatabase db, MemberAddresses addresses) {
-    RaftHost host = RaftHost.open(raftConfig, db, addresses::of, parts.channels(), parts.metrics());
+    RaftHost host = RaftHost.open(raftConfig, db, addresses, parts.channels(), parts.metrics());
     open.push(host);
     return host;
   }

@@ -9,6 +9,7 @@ import io.quorate.placement.cluster.ChangeStoreState;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.RegisterStore;
+import io.quorate.proto.StoreStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -83,6 +84,32 @@ public sealed interface AddressClaim {
         holder + ", which sent a heartbeat " + reported.silence().toSeconds()
             + " s ago: its address can be taken over after " + timeout.toSeconds()
             + " s without heartbeats");
+  }
+
+  /**
+   * Decides about a registered store. At another address it has either moved, or it is a copy of a
+   * store that runs.
+   *
+   * @param reported the registered store as the leader lists it
+   * @param waited how long ago the store sent its first join request
+   * @hidden
+   */
+  static AddressClaim judgeMove(StoreDescriptor store, StoreStatus reported, Duration waited) {
+    String registered = reported.getStore().getPeerAddress();
+    Duration silence = Duration.ofMillis(reported.getSilenceMs());
+    boolean stopped = reported.getUnresponsive()
+        && (reported.hasStats() || silence.compareTo(LATE_HEARTBEATS) >= 0);
+    if (stopped
+        || registered.equals(store.peerAddress())
+        || reported.getStore().getIncarnation() != store.incarnation()) {
+      return new Free();
+    }
+    String holder = "store " + store.id() + " is registered at " + registered;
+    return reported.hasStats() && waited.minus(silence).compareTo(LATE_HEARTBEATS) > 0
+        ? new Taken(
+            holder
+                + " and is up, so this data directory is a copy: start this process with an empty --data-dir")
+        : new Undecided(holder + ", and may still run there");
   }
 
   /**

@@ -7,12 +7,15 @@ import io.quorate.model.ServerMembers;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreDescriptor.State;
 import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
 import io.quorate.placement.cluster.ChangeStoreState;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.InitCluster;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.RegisterStore;
 import io.quorate.placement.cluster.ReplayResult;
+import io.quorate.proto.StoreStats;
+import io.quorate.proto.StoreStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -119,5 +122,26 @@ class AddressClaimTest {
   void retriedRegistrationDoesNotConflictWithItself() {
     assertThat(evaluate(store(0, 101, "a:1", "a:2"), 0, 0)).isInstanceOf(AddressClaim.Free.class);
     assertThat(evaluate(store(0, 999, "c:1", "c:2"), 0, 0)).isInstanceOf(AddressClaim.Free.class);
+  }
+
+  @Test
+  void storeMovesOnlyWhenItNoLongerRunsAtItsAddress() {
+    StoreStatus.Builder original =
+        StoreStatus.newBuilder().setStore(Wire.store(store(1, 101, "a:1", "a:2")));
+    StoreDescriptor copy = store(1, 101, "c:1", "c:2");
+    assertThat(AddressClaim.judgeMove(copy, original.setUnresponsive(true).build(), TIMEOUT))
+        .as("a new leader")
+        .isInstanceOf(AddressClaim.Undecided.class);
+    original.setStats(StoreStats.getDefaultInstance());
+    assertThat(AddressClaim.judgeMove(copy, original.build(), Duration.ZERO))
+        .isInstanceOf(AddressClaim.Free.class);
+    original.setUnresponsive(false);
+    assertThat(AddressClaim.judgeMove(copy, original.build(), Duration.ZERO))
+        .isInstanceOf(AddressClaim.Undecided.class);
+    assertThat(AddressClaim.judgeMove(copy, original.build(), TIMEOUT))
+        .isInstanceOf(AddressClaim.Taken.class);
+    assertThat(AddressClaim.judgeMove(store(1, 101, "a:1", "a:2"), original.build(), TIMEOUT))
+        .as("a restart")
+        .isInstanceOf(AddressClaim.Free.class);
   }
 }

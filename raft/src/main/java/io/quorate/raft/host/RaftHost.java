@@ -409,6 +409,15 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
+   * Returns whether this host reaches several other stores, and none of them reaches it.
+   *
+   * @hidden
+   */
+  public boolean isUnreachable() {
+    return startup.isUnreachable();
+  }
+
+  /**
    * Keeps all replicas from voting and from starting elections, for a store that may have lost
    * votes and entries.
    *

@@ -3,6 +3,7 @@ package io.quorate.raft.host;
 import io.quorate.raft.sleep.StoreLiveness;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tells whether a host that has started can replace another one in the majorities of its groups.
@@ -42,6 +43,14 @@ final class StartupCheck {
       return "the peers " + unreached + " do not reach this process: check its advertised address";
     }
     return passed ? "" : host.participation().reason();
+  }
+
+  /** See {@link RaftHost#isUnreachable}. A single silent partner may just be stalled. */
+  boolean isUnreachable() {
+    Set<Long> partners = scanner.partners();
+    return partners.stream()
+            .allMatch(store -> host.liveness().epoch(store, GroupSleep.now()) == StoreLiveness.DOWN)
+        && partners.stream().filter(host.transport()::expectsHeartbeats).count() > 1;
   }
 
   private static boolean isBehind(Group group) {

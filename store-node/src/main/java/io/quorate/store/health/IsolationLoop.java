@@ -6,6 +6,7 @@ import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.health.ReachabilityRule;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreId;
 import io.quorate.proto.PeerStatusGrpc;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leaderships when PD responds to other stores but not to this one. It contacts the other
- * stores only while PD does not respond. Meanwhile it also keeps the leases of this store from
- * expiring.
+ * Transfers leaderships when PD responds to other stores but not to this one, and when no other
+ * store reaches this one. It contacts the other stores only while PD does not respond. Meanwhile it
+ * also keeps the leases of this store from expiring.
  *
  * <p>Owner: {@code StoreNode}. Has its own thread, which waits for the responses.
  */
@@ -40,6 +42,7 @@ public final class IsolationLoop implements AutoCloseable {
   private static final int CLOSE_SECONDS = 10;
   private static final int STORES_REQUESTED_MAX = 16;
   private static final int HANDOVERS_MAX = 64;
+  private static final int UNREACHABLE_HANDOVERS_MAX = 512;
   private static final long RESPONSE_MILLIS_MAX = 1_000;
 
   private final StoreId self;
@@ -49,6 +52,9 @@ public final class IsolationLoop implements AutoCloseable {
   private final Supplier<Duration> placementSilence;
   private final IsolationRule rule;
   private final TaskScheduler thread;
+
+  /** Confined to the thread. */
+  private int unreachableChecks;
 
   private IsolationLoop(
       StoreId self,
@@ -70,6 +76,7 @@ public final class IsolationLoop implements AutoCloseable {
    * Starts the checks, one per heartbeat interval.
    *
    * @param placementSilence returns the time since PD last responded to a heartbeat of this store
+   * @param readiness learns whether other stores reach this one
    */
   public static IsolationLoop start(
       StoreConfig config,
@@ -77,7 +84,8 @@ public final class IsolationLoop implements AutoCloseable {
       StoreEngine engine,
       PeerAddressCache addresses,
       ChannelFactory channels,
-      Supplier<Duration> placementSilence) {
+      Supplier<Duration> placementSilence,
+      Readiness readiness) {
     IsolationLoop loop = new IsolationLoop(
         self,
         engine,
@@ -86,7 +94,35 @@ public final class IsolationLoop implements AutoCloseable {
         placementSilence,
         IsolationRule.of(config.keepAlive().timeout(), config.storeBeat()));
     loop.thread.task("isolation check", loop::check).every(config.storeBeat());
+    loop.thread
+        .task("check that the store is reachable", () -> loop.checkReachable(readiness))
+        .every(Duration.ofSeconds(1));
     return loop;
+  }
+
+  private void checkReachable(Readiness readiness) {
+    unreachableChecks = engine.raft().isUnreachable()
+        ? Math.min(ReachabilityRule.CHECKS, unreachableChecks + 1)
+        : 0;
+    readiness.setUnreachable(unreachableChecks == ReachabilityRule.CHECKS);
+    if (unreachableChecks < ReachabilityRule.CHECKS) {
+      return;
+    }
+    int transfers = 0;
+    for (RegionHost region : engine.led()) {
+      Optional<Peer> successor =
+          IsolationRule.successorOfUnreachable(region.descriptor(), region.health(), self);
+      if (successor.isPresent() && transfers < UNREACHABLE_HANDOVERS_MAX) {
+        transfers++;
+        transfer(region, successor.get());
+      }
+    }
+    if (transfers > 0) {
+      LOG.warn(
+          "transferring leaderships, no other store reaches this one: check its peer port: store={} regions={}",
+          self,
+          transfers);
+    }
   }
 
   private void check() {
@@ -119,6 +155,10 @@ public final class IsolationLoop implements AutoCloseable {
         region.descriptor().id(),
         to.store(),
         silence.toMillis());
+    transfer(region, to);
+  }
+
+  private static void transfer(RegionHost region, Peer to) {
     Futures.ignore(region.transferLeadership(to).exceptionally(failure -> {
       LOG.info(
           "leadership transfer failed: region={} to_store={} cause={}",

@@ -1,5 +1,6 @@
 package io.quorate.store.health;
 
+import io.quorate.health.ReachabilityRule;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.RegionDescriptor;
@@ -56,12 +57,35 @@ record IsolationRule(Duration isolatedAfter) {
     if (!isIsolated(silence)) {
       return Optional.empty();
     }
-    List<Peer> fit = region.peers().stream()
+    return select(
+        region,
+        responding(region, health, self).stream()
+            .filter(
+                peer -> others.containsKey(peer.store()) && isConnected(others.get(peer.store())))
+            .toList());
+  }
+
+  /** Returns the replica that takes over from a store that no other one reaches. */
+  static Optional<Peer> successorOfUnreachable(
+      RegionDescriptor region, ReplicaHealth health, StoreId self) {
+    List<Peer> fit = responding(region, health, self);
+    int voters = (int)
+        region.peers().stream().filter(peer -> peer.role() == PeerRole.VOTER).count();
+    return ReachabilityRule.mustHandOver(voters, fit.size(), /* calling= */ 0)
+        ? select(region, fit)
+        : Optional.empty();
+  }
+
+  private static List<Peer> responding(
+      RegionDescriptor region, ReplicaHealth health, StoreId self) {
+    return region.peers().stream()
         .filter(peer -> !peer.store().equals(self) && peer.role() == PeerRole.VOTER)
         .filter(peer ->
             !health.down().contains(peer.replica()) && !health.pending().contains(peer.replica()))
-        .filter(peer -> others.containsKey(peer.store()) && isConnected(others.get(peer.store())))
         .toList();
+  }
+
+  private static Optional<Peer> select(RegionDescriptor region, List<Peer> fit) {
     // Select by region id, so that the leaderships are distributed over the stores.
     return fit.isEmpty()
         ? Optional.empty()

@@ -32,6 +32,8 @@ public final class Readiness {
   /** Stays empty: the later loss of another store must not take this one out of service. */
   private volatile String incomplete = UNKNOWN;
 
+  private volatile boolean unreachable;
+
   /**
    * Creates the readiness of a store that PD has not evaluated yet.
    *
@@ -65,6 +67,12 @@ public final class Readiness {
   /** Tells PD whether the store still waits for its share of the replicas. */
   public void addTo(StoreStats.Builder stats) {
     stats.setFilling(!incomplete.isEmpty() && !incomplete.equals(UNKNOWN));
+    stats.setUnreachable(unreachable);
+  }
+
+  /** Records whether no other store reaches this one. */
+  public void setUnreachable(boolean now) {
+    unreachable = now;
   }
 
   /** Returns the conditions that are known without a request, except the {@link #alarm}. */
@@ -77,6 +85,9 @@ public final class Readiness {
         .with(Condition.KEYS_UNAVAILABLE, last.getUnavailable())
         .with(Condition.NEEDED, last.getNeeded())
         .with(Condition.DEGRADED, failures.detail())
+        .with(
+            Condition.DEGRADED,
+            unreachable ? "no other store reaches this one: check its peer port" : "")
         .and(others.get());
   }
 

@@ -99,12 +99,18 @@ class MemberApiIT {
     start(4, "m2", "m2", "");
     awaitReady(4);
     replaceDisk(three);
-
+    respondWithoutMajority();
     kubeadmReset(4);
     kubeadmReset(3);
     assertThat(members(1)).extracting(Member::getName).containsExactly("m1");
     assertThatThrownBy(() -> remove(1, three.get(0).getID()))
         .hasMessageContaining("not enough started members");
+    String listed = "--initial-cluster=m1=" + peerUrl(1) + ",m3=" + peerUrl(3);
+    assertThatThrownBy(() -> start(3, "m3", "wiped", listed))
+        .hasMessageContaining("permanently removed");
+    assertThatThrownBy(() -> start(3, "m3", "wiped", listed + " --initial-cluster-token=staging"))
+        .hasMessageContaining("--initial-cluster-token");
+    assertThat(members(1)).extracting(Member::getName).containsExactly("m1");
     write(1);
   }
 
@@ -196,6 +202,22 @@ class MemberApiIT {
     write(3);
     start(1, "m1", "m1", "");
     awaitReady(1);
+    stop(3);
+    assertThatThrownBy(() -> start(3, "m3", "m3", options))
+        .hasMessageContaining("has replaced this one");
+  }
+
+  private void respondWithoutMajority() {
+    stop(4);
+    eventually(() -> assertThat(maintenance(1)
+            .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+            .status(StatusRequest.getDefaultInstance())
+            .getErrorsList())
+        .contains("etcdserver: no leader"));
+    assertThat(members(1)).extracting(Member::getName).containsExactly("m1", "m2", "m3");
+    start(4, "m2", "m2", "");
+    start(3, "m3", "empty", "");
+    List.of(1, 3, 4).forEach(this::awaitReady);
   }
 
   private static String existing(List<Member> members, String unstarted) {

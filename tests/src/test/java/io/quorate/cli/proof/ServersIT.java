@@ -208,7 +208,9 @@ class ServersIT {
         assertThat(client.placement().group().list().join())
             .allMatch(MemberStatus::getUp)
             .extracting(MemberStatus::getMemberId)
-            .containsExactly(1L, 2L, 3L);
+            .hasSize(3)
+            .contains(2L, 3L)
+            .doesNotContain(1L);
         RegionListing listing = client.placement().lookup(KeyRange.ALL, 0).join();
         assertThat(listing.stores())
             .hasSizeGreaterThanOrEqualTo(3)

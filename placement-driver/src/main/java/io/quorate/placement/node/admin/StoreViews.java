@@ -43,7 +43,9 @@ final class StoreViews {
               stats.getUsedBytes(),
               stats.getOutOfSpace(),
               stats.getDiskStalled()),
-          stats.getStopping(),
+          // The transfer of a leadership to a store that no other one reaches would only pause the
+          // region.
+          stats.getStopping() || stats.getUnreachable(),
           stats.getRegionCount(),
           quota(quota, stats, removing),
           StoreView.Tally.NONE,

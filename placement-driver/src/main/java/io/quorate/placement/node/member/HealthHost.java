@@ -108,7 +108,7 @@ public final class HealthHost {
   }
 
   /** Returns the processes as an operator sees them; empty if this member is not the leader. */
-  Optional<ListStoresResponse> listing() {
+  public Optional<ListStoresResponse> listing() {
     return group.registry().stores().map(stores -> {
       ListStoresResponse.Builder cluster = ListStoresResponse.newBuilder().addAllStores(stores);
       describe(cluster, /* withPlacement= */ true);

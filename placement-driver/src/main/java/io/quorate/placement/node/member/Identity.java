@@ -2,6 +2,7 @@ package io.quorate.placement.node.member;
 
 import io.quorate.file.Checksums;
 import io.quorate.placement.node.PlacementStartException;
+import io.quorate.proto.MemberIncarnation;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
  * @param knownVoters other members that this one has seen as voters
  * @param addresses of the members; empty until the group has other members than in the first member
  *     list
+ * @param incarnations the directories of this and other members, see {@link IncarnationRule}
  */
 public record Identity(
     long member,
@@ -43,15 +46,59 @@ public record Identity(
     String rebuild,
     boolean joining,
     SortedSet<Long> knownVoters,
-    SortedMap<Long, String> addresses) {
+    SortedMap<Long, String> addresses,
+    SortedMap<Long, MemberIncarnation> incarnations) {
   private static final String KIND = "placement-driver";
   private static final int FORMAT = 1;
   private static final String ADDRESS = "address.";
+  private static final String DIRECTORY = "directory.";
 
   public Identity {
     members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
     knownVoters = Collections.unmodifiableSortedSet(new TreeSet<>(knownVoters));
     addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
+    SortedMap<Long, MemberIncarnation> all = new TreeMap<>(incarnations);
+    all.putIfAbsent(
+        member, MemberIncarnation.newBuilder().setIncarnation(incarnation).build());
+    incarnations = Collections.unmodifiableSortedMap(all);
+  }
+
+  /**
+   * Returns the incarnation from which the Raft messages of a member must come; 0 if it is not
+   * known.
+   */
+  public long incarnationOf(long id) {
+    return incarnations.getOrDefault(id, MemberIncarnation.getDefaultInstance()).getIncarnation();
+  }
+
+  IncarnationRule incarnationRule() {
+    return new IncarnationRule(member, incarnations);
+  }
+
+  Identity withGeneration(long generation) {
+    SortedMap<Long, MemberIncarnation> all = new TreeMap<>(incarnations);
+    all.put(
+        member,
+        MemberIncarnation.newBuilder()
+            .setIncarnation(incarnation)
+            .setGeneration(generation)
+            .build());
+    return withIncarnations(all);
+  }
+
+  Identity withIncarnations(SortedMap<Long, MemberIncarnation> all) {
+    return new Identity(
+        member,
+        incarnation,
+        groupName,
+        members,
+        seeded,
+        cluster,
+        rebuild,
+        joining,
+        knownVoters,
+        addresses,
+        all);
   }
 
   public Identity withSeeded() {
@@ -95,7 +142,8 @@ public record Identity(
         rebuild,
         joining,
         knownVoters,
-        addresses);
+        addresses,
+        incarnations);
   }
 
   Properties toProperties() {
@@ -114,6 +162,13 @@ public record Identity(
     properties.setProperty("joining", Boolean.toString(joining));
     properties.setProperty("voters", joined(knownVoters));
     addresses.forEach((id, address) -> properties.setProperty(ADDRESS + id, address));
+    incarnations.forEach((id, directory) -> {
+      if (id != member || directory.getGeneration() > 0) {
+        properties.setProperty(
+            DIRECTORY + id,
+            directory.getGeneration() + "," + Long.toHexString(directory.getIncarnation()));
+      }
+    });
     properties.setProperty("checksum", checksum(properties));
     return properties;
   }
@@ -151,16 +206,27 @@ public record Identity(
         properties.getProperty("rebuild", ""),
         Boolean.parseBoolean(properties.getProperty("joining")),
         ids(properties.getProperty("voters", "")),
-        addresses(properties));
+        byMember(properties, ADDRESS, address -> address),
+        byMember(properties, DIRECTORY, Identity::directory));
   }
 
-  private static SortedMap<Long, String> addresses(Properties properties) {
-    SortedMap<Long, String> addresses = new TreeMap<>();
+  private static <T> SortedMap<Long, T> byMember(
+      Properties properties, String prefix, Function<String, T> parse) {
+    SortedMap<Long, T> values = new TreeMap<>();
     properties.stringPropertyNames().stream()
-        .filter(name -> name.startsWith(ADDRESS))
-        .forEach(name -> addresses.put(
-            Long.valueOf(name.substring(ADDRESS.length())), properties.getProperty(name)));
-    return addresses;
+        .filter(name -> name.startsWith(prefix))
+        .forEach(name -> values.put(
+            Long.valueOf(name.substring(prefix.length())),
+            parse.apply(properties.getProperty(name))));
+    return values;
+  }
+
+  private static MemberIncarnation directory(String text) {
+    int comma = text.indexOf(',');
+    return MemberIncarnation.newBuilder()
+        .setGeneration(Long.parseLong(text.substring(0, comma)))
+        .setIncarnation(Long.parseUnsignedLong(text.substring(comma + 1), 16))
+        .build();
   }
 
   private static SortedSet<Long> ids(String joined) {

@@ -7,6 +7,7 @@ import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementMember;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.transport.PeerAddresses;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  * addresses before it can apply its log. So the members announce them to each other, and store them
  * in their identity files. Thread-safe; never blocks.
  */
-public final class MemberAddresses {
+public final class MemberAddresses implements PeerAddresses {
   private final long self;
   private final Supplier<Identity> identity;
   private final Map<Long, String> configured;
@@ -100,6 +101,16 @@ public final class MemberAddresses {
         .or(() -> Optional.ofNullable(announced.get(member)))
         .or(() -> Optional.ofNullable(identity.get().addresses().get(member)))
         .or(() -> Optional.ofNullable(reportedByOthers.get(member)));
+  }
+
+  @Override
+  public Optional<String> address(long member) {
+    return of(member);
+  }
+
+  @Override
+  public long incarnation(long member) {
+    return identity.get().incarnationOf(member);
   }
 
   /** Omits the members whose address is not known yet. */

@@ -1,5 +1,6 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.api.Internal;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
@@ -15,12 +16,14 @@ import java.util.Optional;
  *
  * @param members as the leader sees them
  * @param featureLevel of the cluster
+ * @hidden
  */
-record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
-  static final int MAX_VOTERS = 7;
+@Internal
+public record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
+  public static final int MAX_VOTERS = 7;
 
   /** What the leader does next. */
-  sealed interface Step {
+  public sealed interface Step {
     record Done() implements Step {}
 
     record Refuse(String reason) implements Step {}
@@ -33,12 +36,16 @@ record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
     record TransferLeadership() implements Step {}
   }
 
-  MemberChangeRule {
+  public MemberChangeRule {
     members = List.copyOf(members);
   }
 
-  /** @param server role of the server in which the member runs; a separate process is a voter */
-  Step add(long id, ServerMember.Role server) {
+  /**
+   * Returns the next step of adding a member.
+   *
+   * @param server role of the server in which the member runs; a separate process is a voter
+   */
+  public Step add(long id, ServerMember.Role server) {
     Step step = add(id);
     return switch (server) {
       case VOTER -> step;
@@ -80,7 +87,7 @@ record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
             found.get().getRole() == Role.LEARNER ? Kind.PROMOTE : Kind.ADD_LEARNER));
   }
 
-  Step remove(long id) {
+  public Step remove(long id) {
     Optional<MemberStatus> found = find(id).filter(member -> ServerMembers.isInGroup(member));
     if (found.isEmpty()) {
       return new Step.Done();

@@ -55,16 +55,21 @@ public final class MemberClient {
     return result;
   }
 
+  /** Same, for a response with the member's state. */
+  CompletableFuture<MembersResponse> state(String address) {
+    return members(address, MembersRequest.newBuilder().setWithState(true).build());
+  }
+
   /**
    * Returns the responses, with their states, of the other members that respond. Blocks until the
    * rest have failed.
    */
   public SortedMap<Long, MembersResponse> states(long self, Map<Long, String> members) {
-    MembersRequest request = MembersRequest.newBuilder().setWithState(true).build();
+
     Map<Long, CompletableFuture<MembersResponse>> calls = new HashMap<>();
     members.forEach((id, address) -> {
       if (id != self) {
-        calls.put(id, members(address, request));
+        calls.put(id, state(address));
       }
     });
     SortedMap<Long, MembersResponse> responses = new TreeMap<>();

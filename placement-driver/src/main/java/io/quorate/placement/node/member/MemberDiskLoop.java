@@ -155,6 +155,16 @@ public final class MemberDiskLoop implements AutoCloseable {
         .toList();
   }
 
+  /** Returns the other placement drivers whose last report has arrived within this time. */
+  public Set<Long> reportedWithin(Duration time) {
+    long now = System.nanoTime();
+    return reports.entrySet().stream()
+        .filter(report ->
+            report.getKey() != self && now - report.getValue().atNanos() <= time.toNanos())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
   @Override
   public void close() {
     thread.interrupt(Duration.ofSeconds(CLOSE_SECONDS));

@@ -1,10 +1,12 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementStartException;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberIncarnation;
 import io.quorate.proto.MemberState;
 import io.quorate.proto.MembersResponse;
 import io.quorate.raft.LogEnd;
@@ -14,16 +16,20 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and
- * records the voters and addresses of the group. Owned by the node. Has its own thread, which waits
- * for the other members and the disk. Thread-safe.
+ * records the voters, addresses and incarnations of the group. Owned by the node. Has its own
+ * thread, which waits for the other members and the disk. Thread-safe.
  */
 public final class MemberJoinLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberJoinLoop.class);
@@ -43,6 +49,9 @@ public final class MemberJoinLoop implements AutoCloseable {
   private final MemberClient client;
   private final MemberAddresses addresses;
   private final TaskScheduler thread;
+
+  /** The members to which a request for their directory is in progress. */
+  private final Set<Long> queried = ConcurrentHashMap.newKeySet();
 
   /** Confined to the thread after its start. */
   private JoinRule.Step step = new JoinRule.Step.Wait();
@@ -74,6 +83,54 @@ public final class MemberJoinLoop implements AutoCloseable {
   public void start(MemberDiskLoop disks, Consumer<String> onRefusal) {
     join(disks);
     thread.task("joining the PD group", () -> tick(disks, onRefusal)).every(this::pause);
+    thread
+        .task(
+            "check of the PD members' directories",
+            () -> queryDirectories(disks.disks(), onRefusal))
+        .every(Duration.ofMillis(SETTLED_PERIOD_MILLIS));
+  }
+
+  /**
+   * The heartbeats of another directory than the recorded one do not arrive, so a silent member is
+   * queried, too.
+   */
+  private void queryDirectories(List<MemberDisk> heartbeats, Consumer<String> onRefusal) {
+    Set<Long> voting = heartbeats.stream()
+        .filter(member -> !member.getJoining())
+        .map(MemberDisk::getMemberId)
+        .collect(Collectors.toSet());
+    addresses.of(voters()).forEach((id, address) -> {
+      boolean recorded = voting.contains(id) && identity.identity().incarnationOf(id) != 0;
+      if (id != config.memberId() && !recorded && queried.add(id)) {
+        Futures.onComplete(client.state(address), thread, (report, failure) -> {
+          queried.remove(id);
+          if (report != null) {
+            recordDirectories(report, onRefusal);
+          }
+        });
+      }
+    });
+  }
+
+  private void recordDirectories(MembersResponse report, Consumer<String> onRefusal) {
+    Identity known = identity.identity();
+    MemberState state = report.getState();
+    // A cluster that is created again at the same addresses has the same group name.
+    boolean ofCluster = known.cluster().equals(Optional.of(state.getClusterId()))
+        || (state.getJoining() && state.getClusterId() == 0);
+    if (state.getGroup() != known.groupName() || !ofCluster) {
+      return;
+    }
+    if (!known.joining() && known.incarnationRule().isReplaced(report)) {
+      onRefusal.accept(
+          "PD member " + config.memberId() + " has rejoined with another data directory than "
+              + config.dataDir() + ". Start it with that one. If it is lost: " + REMEDY);
+      return;
+    }
+    SortedMap<Long, MemberIncarnation> learned = known.incarnationRule().learn(report);
+    if (!learned.equals(known.incarnations())) {
+      identity.update(now -> now.withIncarnations(learned));
+    }
   }
 
   private Duration pause() {
@@ -162,16 +219,34 @@ public final class MemberJoinLoop implements AutoCloseable {
     Map<Long, JoinRule.Report> reports = new HashMap<>();
     // A member that has just started reports the voters of its last snapshot, which may be too few.
     Set<Long> voters = NewIdentity.configuredMembers(config);
-    client
-        .states(config.memberId(), addresses.contacts(log.membership()))
-        .forEach((id, response) -> {
-          requireSameGroup(id, response.getState());
-          report(response).ifPresent(report -> {
-            reports.put(id, report);
-            voters.addAll(response.getState().getVotersList());
-          });
-        });
-    return new JoinRule(config.memberId(), voters.size(), config.rejoin()).decide(own(), reports);
+    Map<Long, MembersResponse> responses =
+        client.states(config.memberId(), addresses.contacts(log.membership()));
+    responses.forEach((id, response) -> {
+      requireSameGroup(id, response.getState());
+      report(response).ifPresent(report -> {
+        reports.put(id, report);
+        voters.addAll(response.getState().getVotersList());
+      });
+    });
+    JoinRule rule = new JoinRule(config.memberId(), voters.size(), config.rejoin());
+    JoinRule.Step next = rule.decide(own(), reports);
+    if (!(next instanceof JoinRule.Step.CatchUp) || !config.rejoin()) {
+      return next;
+    }
+    // It acknowledges nothing before every majority of the lost directory has a member that refuses
+    // it.
+    responses.keySet().retainAll(reports.keySet());
+    Identity claiming = identity
+        .identity()
+        .withGeneration(identity.identity().incarnationRule().generationAbove(responses.values()));
+    if (!claiming.equals(identity.identity())) {
+      identity.update(now -> now.withIncarnations(claiming.incarnations()));
+    }
+    reports
+        .keySet()
+        .removeIf(id ->
+            !claiming.incarnationRule().isAcceptedBy(Objects.requireNonNull(responses.get(id))));
+    return rule.decide(own(), reports);
   }
 
   /**
@@ -232,6 +307,8 @@ public final class MemberJoinLoop implements AutoCloseable {
         .setLogTerm(end.term())
         .setLogIndex(end.index())
         .addAllKnownVoters(known.knownVoters())
+        .putAllIncarnations(known.incarnations())
+        .setClusterId(known.cluster().orElse(0L))
         .setMemberId(config.memberId())
         // In this order: a leader has applied the current membership.
         .setLeading(log.leadership().leading())

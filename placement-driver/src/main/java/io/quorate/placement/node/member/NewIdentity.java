@@ -73,7 +73,8 @@ final class NewIdentity {
         config.rebuild(),
         /* joining= */ configured.size() > 1,
         knownVoters,
-        addresses);
+        addresses,
+        new TreeMap<>());
   }
 
   /** Returns whether the member must join a group, and none of its voters has responded. */

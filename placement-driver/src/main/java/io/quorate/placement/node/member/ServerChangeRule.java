@@ -1,5 +1,6 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.api.Internal;
 import io.quorate.health.ClusterHealth;
 import io.quorate.model.HostPort;
 import io.quorate.model.ServerMembers;
@@ -26,8 +27,10 @@ import java.util.regex.Pattern;
  * (server/etcdserver/api/membership/cluster.go). Pure.
  *
  * @param cluster as PD's leader lists it, with the recorded servers
+ * @hidden
  */
-record ServerChangeRule(ListStoresResponse cluster) {
+@Internal
+public record ServerChangeRule(ListStoresResponse cluster) {
   private static final int UNSTARTED_MAX = 16;
   private static final int URLS_MAX = 8;
 
@@ -41,9 +44,9 @@ record ServerChangeRule(ListStoresResponse cluster) {
    *
    * @param servers must be recorded before the response is sent, unless they are unchanged
    */
-  record Decision(ChangeServerResponse response, List<ServerMember> servers) {}
+  public record Decision(ChangeServerResponse response, List<ServerMember> servers) {}
 
-  Decision add(ServerMember wanted) {
+  public Decision add(ServerMember wanted) {
     Optional<ServerMember> retried = find(wanted.getMemberId());
     if (retried.isPresent()) {
       return done(retried.get(), recorded());
@@ -67,7 +70,7 @@ record ServerChangeRule(ListStoresResponse cluster) {
         .build());
   }
 
-  Decision update(ServerMember wanted) {
+  public Decision update(ServerMember wanted) {
     return withServer(wanted.getMemberId(), member -> {
       Refusal refusal = urlRefusal(wanted);
       return refusal != Refusal.NONE
@@ -98,7 +101,7 @@ record ServerChangeRule(ListStoresResponse cluster) {
    * A server that has started stays listed until no Raft group counts on it. A repeated request
    * then no longer finds it.
    */
-  Decision remove(long id, Supplier<ClusterHealth> health) {
+  public Decision remove(long id, Supplier<ClusterHealth> health) {
     return withServer(id, member -> {
       if (member.getRole() == Role.LEAVING) {
         return pending(member, recorded());
@@ -128,13 +131,23 @@ record ServerChangeRule(ListStoresResponse cluster) {
   }
 
   /**
-   * Records a running server. A new store continues the member that has its peer address, or else
-   * is a new member with the store's id.
+   * Records a running server that {@link AdmissionRule} admits. A new store continues the member
+   * that has its directory or its peer address, or else is a new member with the store's id.
    *
    * @param started whether the server has just started, so that its peer URL replaces an updated
    *     one
    */
-  Decision register(ServerMember self, boolean started) {
+  public Decision register(ServerMember self, boolean started) {
+    Optional<AdmissionRule.Refusal> refusal = AdmissionRule.refusal(cluster, self)
+        // A running server keeps its address after an update of its URLs.
+        .filter(cause -> started || cause != AdmissionRule.Refusal.ADDRESS_TAKEN);
+    if (refusal.isPresent()) {
+      return new Decision(
+          ChangeServerResponse.newBuilder()
+              .setNotAdmitted(refusal.get().message())
+              .build(),
+          recorded());
+    }
     Optional<ServerMember> known = recorded().stream()
         .filter(server -> server.getStoreId() == self.getStoreId())
         .findFirst();
@@ -147,18 +160,27 @@ record ServerChangeRule(ListStoresResponse cluster) {
     }
     ServerMember.Builder now =
         self.toBuilder().setMemberId(before.getMemberId()).setRole(before.getRole());
+    if (before.getToken() != 0) {
+      // As in etcd, the token of a later start means nothing.
+      now.setToken(before.getToken());
+    }
     if (!started) {
       now.clearPeerUrls().addAllPeerUrls(before.getPeerUrlsList());
     }
     return put(now.build());
   }
 
-  private Decision registerNewStore(ServerMember self) {
+  private Decision registerNewStore(ServerMember claim) {
+    AdmissionRule admission = new AdmissionRule(recorded());
+    ServerMember self = claim.toBuilder()
+        .setToken(admission.tokens().findFirst().orElse(claim.getToken()))
+        .build();
     List<ServerMember> listed = members();
-    Optional<ServerMember> found = recorded().stream()
-        .filter(server -> server.getRole() == Role.VOTER || server.getRole() == Role.LEARNER)
-        .filter(server -> sharesAddress(server, self))
-        .max(Comparator.comparing(listed::contains));
+    Optional<ServerMember> found = admission
+        .recordOf(self)
+        .or(() -> recorded().stream()
+            .filter(server -> AdmissionRule.isActive(server) && sharesAddress(server, self))
+            .max(Comparator.comparing(listed::contains)));
     if (found.isEmpty()) {
       return put(
           self.toBuilder().setMemberId(self.getStoreId()).setRole(Role.VOTER).build());
@@ -170,6 +192,8 @@ record ServerChangeRule(ListStoresResponse cluster) {
       next.add(before.toBuilder()
           .setRole(Role.REPLACED)
           .setPlacementId(samePlacement ? 0 : before.getPlacementId())
+          .setIncarnation(
+              before.getIncarnation() == self.getIncarnation() ? 0 : before.getIncarnation())
           .build());
     }
     ServerMember now = self.toBuilder()
@@ -184,7 +208,7 @@ record ServerChangeRule(ListStoresResponse cluster) {
    * Returns the table in which the leaving servers that have no store and no PD any more are
    * removed.
    */
-  List<ServerMember> withFinishedRemovals() {
+  public List<ServerMember> withFinishedRemovals() {
     List<ServerMember> next = new ArrayList<>(recorded());
     for (ServerMember server : recorded()) {
       if (ServerMembers.isLeaving(server)
@@ -240,7 +264,7 @@ record ServerChangeRule(ListStoresResponse cluster) {
         : Refusal.NONE;
   }
 
-  private static boolean sharesAddress(ServerMember one, ServerMember other) {
+  static boolean sharesAddress(ServerMember one, ServerMember other) {
     return !Collections.disjoint(addresses(one), addresses(other));
   }
 
@@ -283,11 +307,11 @@ record ServerChangeRule(ListStoresResponse cluster) {
   }
 
   private List<ServerMember> with(ServerMember member) {
-    if (recorded().contains(member)) {
-      return recorded();
+    List<ServerMember> next = new ArrayList<>(recorded());
+    next.replaceAll(server -> isSameEntry(server, member) ? member : server);
+    if (!next.contains(member)) {
+      next.add(member);
     }
-    List<ServerMember> next = without(member);
-    next.add(member);
     return next;
   }
 

@@ -78,7 +78,9 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
       long version = group.image().servers().getVersion();
       ServerChangeRule rule = new ServerChangeRule(health.listing().orElseThrow());
       Decision decision = decide(request, rule);
-      ChangeServerResponse result = decision.response();
+      ChangeServerResponse result = request.hasRegister() || request.hasRefresh()
+          ? withTable(decision, version, rule)
+          : decision.response();
       if (result.getRefusal() == Refusal.UNHEALTHY) {
         LOG.info(
             "removal of a server refused: member={} cause={}",
@@ -97,6 +99,17 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     } catch (NoSuchElementException deposed) {
       response.complete(failed(group.notLeader()));
     }
+  }
+
+  /** Servers keep the table, so that they can refuse each other before a leader exists. */
+  private static ChangeServerResponse withTable(
+      Decision decision, long version, ServerChangeRule rule) {
+    boolean changed = !decision.servers().equals(rule.cluster().getServersList());
+    return decision.response().toBuilder()
+        .setTable(ServerTable.newBuilder()
+            .setVersion(changed ? version + 1 : version)
+            .addAllServers(decision.servers()))
+        .build();
   }
 
   private Decision decide(ChangeServerRequest request, ServerChangeRule rule) {
@@ -140,9 +153,17 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
                 ? error.toBuilder().setCode(PlacementError.Code.BUSY).build()
                 : error),
         result -> {
-          next.stream().filter(server -> !before.contains(server)).forEach(ServerService::log);
+          List<ServerMember> logged =
+              before.stream().map(ServerService::withoutGeneration).toList();
+          next.stream()
+              .filter(server -> !logged.contains(withoutGeneration(server)))
+              .forEach(ServerService::log);
           done.run();
         });
+  }
+
+  private static ServerMember withoutGeneration(ServerMember server) {
+    return server.toBuilder().clearGeneration().clearGenerationNonce().build();
   }
 
   private static void log(ServerMember server) {

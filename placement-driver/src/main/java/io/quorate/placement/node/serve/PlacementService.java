@@ -14,6 +14,7 @@ import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.placement.node.member.FeatureLevelHost;
 import io.quorate.placement.node.member.HealthHost;
 import io.quorate.placement.node.recovery.RecoveryHost;
@@ -41,6 +42,7 @@ import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RegionsChanged;
+import io.quorate.proto.ServerMember;
 import io.quorate.proto.WatchRegionsRequest;
 import io.quorate.raft.Leadership;
 import java.time.Duration;
@@ -181,6 +183,9 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
     if (refusal.isEmpty()) {
       refusal = FeatureLevelHost.refusalOfOldBuild(request.getEnvelope(), image);
     }
+    if (refusal.isEmpty() && request.hasServer()) {
+      refusal = refusalOfServer(request.getServer());
+    }
     if (refusal.isPresent()) {
       respond(out, JoinStoreResponse.newBuilder().setError(refusal.get()).build());
       return;
@@ -197,6 +202,14 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
                 .setClusterId(group.image().clusterId())
                 .setStoreId(id)
                 .build()));
+  }
+
+  private Optional<PlacementError> refusalOfServer(ServerMember claim) {
+    Optional<ListStoresResponse> cluster = health.listing();
+    return cluster.isEmpty()
+        ? Optional.of(group.notLeader())
+        : AdmissionRule.refusal(cluster.get(), claim)
+            .map(cause -> PlacementErrors.of(PlacementError.Code.INVALID, cause.message()));
   }
 
   @Override

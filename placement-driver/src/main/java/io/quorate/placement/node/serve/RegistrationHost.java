@@ -79,7 +79,11 @@ final class RegistrationHost {
     }
     AddressClaim claim = store.id().equals(StoreId.NONE)
         ? AddressClaim.judge(group.image(), store, heartbeatState(reported.get()), waited, timeout)
-        : new AddressClaim.Free();
+        : reported.get().stream()
+            .filter(status -> status.getStore().getStoreId() == store.id().value())
+            .findFirst()
+            .map(status -> AddressClaim.judgeMove(store, status, waited))
+            .orElseGet(AddressClaim.Free::new);
     if (claim instanceof AddressClaim.Taken taken) {
       refuse.accept(PlacementErrors.of(PlacementError.Code.INVALID, taken.message()));
     } else if (claim instanceof AddressClaim.Undecided undecided) {

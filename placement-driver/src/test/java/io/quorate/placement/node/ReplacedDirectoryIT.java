@@ -1,0 +1,98 @@
+package io.quorate.placement.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.health.ProcessHealth.Condition;
+import io.quorate.model.Protocol;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A separate PD that has rejoined with an empty directory, and whose old directory returns. */
+class ReplacedDirectoryIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @TempDir
+  private Path directory;
+
+  private final Map<Long, PlacementNode> running = new TreeMap<>();
+
+  @AfterEach
+  void stopAll() {
+    running.values().forEach(PlacementNode::close);
+  }
+
+  @Test
+  void oldDirectoryElectsNoLeaderWithAMemberThatWasDown() throws IOException {
+    List<PlacementConfig> configs = ThreeMembers.in(directory).stream()
+        .map(ReplacedDirectoryIT::atNewestLevel)
+        .toList();
+    configs.forEach(this::start);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> running.values().stream()
+            .allMatch(node -> node.image().isFounded() && !node.isJoining()));
+    Path third = configs.get(2).dataDir();
+    stop(3);
+    Files.move(third, directory.resolve("old"));
+    PlacementNode rejoined = start(configs.get(2).withRejoin(true));
+    await().atMost(TIMEOUT).until(() -> !rejoined.isJoining());
+    List.of(3L, 2L, 1L).forEach(this::stop);
+    Files.move(third, directory.resolve("new"));
+    Files.move(directory.resolve("old"), third);
+
+    PlacementNode second = start(configs.get(1));
+    PlacementNode old = start(configs.get(2));
+    assertThat(old.failure())
+        .succeedsWithin(TIMEOUT)
+        .asString()
+        .contains("has rejoined with another data directory");
+    assertThat(second.health().reason(Condition.NO_LEADER)).isNotEmpty();
+
+    stop(3);
+    Files.move(third, directory.resolve("old"));
+    Files.move(directory.resolve("new"), third);
+    start(configs.get(2));
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> second.health().reason(Condition.NO_LEADER).isEmpty());
+  }
+
+  private static PlacementConfig atNewestLevel(PlacementConfig config) {
+    return new PlacementConfig(
+        config.memberId(),
+        config.listen(),
+        config.advertise(),
+        config.members(),
+        config.dataDir(),
+        config.bootstrapStores(),
+        config.splitKeys(),
+        Protocol.FEATURE_LEVEL_MAX,
+        config.electionTimeout(),
+        config.tick(),
+        config.oracle(),
+        config.registry(),
+        config.scheduleConfig(),
+        config.history());
+  }
+
+  private PlacementNode start(PlacementConfig config) {
+    PlacementNode node = PlacementNode.start(config, new SimpleMeterRegistry());
+    running.put(config.memberId(), node);
+    return node;
+  }
+
+  private void stop(long member) {
+    Objects.requireNonNull(running.remove(member)).close();
+  }
+}

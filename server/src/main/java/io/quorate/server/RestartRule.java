@@ -1,0 +1,104 @@
+package io.quorate.server;
+
+import io.quorate.model.ServerMembers;
+import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.placement.node.member.AdmissionRule.Refusal;
+import io.quorate.proto.ServerDescription;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a directory that has been a member may start its PD member. That votes before any
+ * leader could refuse it. Pure.
+ *
+ * <p>Each server answers for itself before it queries the others. So of any two servers that start,
+ * at least one sees the other.
+ *
+ * @param own the description of this server
+ * @param group peer addresses of the PD group as the directory knows it
+ */
+record RestartRule(ServerDescription own, Map<Long, String> group) {
+  /** What the server does next. */
+  sealed interface Step {
+    record Start() implements Step {}
+
+    record Wait(String reason) implements Step {}
+
+    record Refuse(Refusal cause) implements Step {}
+  }
+
+  /** @param found the responses by address; they may include that of this process */
+  Step decide(Map<String, ServerDescription> found) {
+    Optional<Refusal> refusal = refusal(found)
+        .or(() -> others(found).anyMatch(other -> other.getIncarnation() == own.getIncarnation())
+            ? Optional.of(Refusal.RUNNING_TWICE)
+            : Optional.empty());
+    if (refusal.isPresent()) {
+      return new Step.Refuse(refusal.get());
+    }
+    return runningElsewhere(found)
+        .or(() -> outdatedVoter(found))
+        .<Step>map(Step.Wait::new)
+        .orElseGet(Step.Start::new);
+  }
+
+  /** Returns what ends the server even after it has started its PD member. */
+  Optional<Refusal> refusal(Map<String, ServerDescription> found) {
+    long foreign = group.values().stream()
+        .map(found::get)
+        .filter(other -> other != null && isForeign(other))
+        .count();
+    if (foreign > group.size() / 2) {
+      return Optional.of(Refusal.OTHER_CLUSTER);
+    }
+    return Stream.concat(Stream.of(own), others(found))
+        .flatMap(server -> records(server).contradiction(own.getClaim()).stream())
+        .findFirst();
+  }
+
+  /** The original of a copy may be unreachable for it, but reach the others. */
+  private Optional<String> runningElsewhere(Map<String, ServerDescription> found) {
+    return others(found)
+        .map(other -> other.getRunningPlacementOrDefault(own.getClaim().getPlacementId(), ""))
+        .filter(address -> !address.isEmpty() && !ServerMembers.isAt(own.getClaim(), address))
+        .findFirst()
+        .map(address -> "this member still runs at " + address);
+  }
+
+  /** The two could elect a leader without the entries that the outdated directory has forgotten. */
+  private Optional<String> outdatedVoter(Map<String, ServerDescription> found) {
+    if (own.getClaim().getPlacementId() == 0) {
+      return Optional.empty();
+    }
+    AdmissionRule records = records(own);
+    Predicate<ServerDescription> outdated =
+        other -> records.contradiction(other.getClaim()).isPresent();
+    if (others(found).filter(outdated.negate()).anyMatch(ServerDescription::getLeading)) {
+      return Optional.empty();
+    }
+    return others(found)
+        .filter(outdated)
+        .map(ServerDescription::getClaim)
+        .filter(claim -> records.hasPlacement(claim.getPlacementId()))
+        .findFirst()
+        .map(claim -> "the server at " + claim.getPeerUrlsList()
+            + " runs with an outdated data directory: stop it");
+  }
+
+  private Stream<ServerDescription> others(Map<String, ServerDescription> found) {
+    return found.values().stream()
+        .filter(other -> other.getProcess() != own.getProcess() && !isForeign(other));
+  }
+
+  private boolean isForeign(ServerDescription other) {
+    return own.getClusterId() != 0
+        && other.getClusterId() != 0
+        && other.getClusterId() != own.getClusterId();
+  }
+
+  private static AdmissionRule records(ServerDescription server) {
+    return new AdmissionRule(server.getTable().getServersList());
+  }
+}

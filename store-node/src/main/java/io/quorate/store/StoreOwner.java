@@ -1,0 +1,48 @@
+package io.quorate.store;
+
+import io.quorate.api.Internal;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.proto.ServerMember;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The server in which a store runs. Thread-safe; never blocks.
+ *
+ * @hidden
+ */
+@Internal
+public interface StoreOwner {
+  /** The owner of a store that is a process of its own. */
+  StoreOwner NONE = new StoreOwner() {
+    @Override
+    public Optional<ServerMember> claim(StoreIdentity store) {
+      return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<Long> register(PlacementClient placement, StoreIdentity store) {
+      return CompletableFuture.completedFuture(store.store().value());
+    }
+
+    @Override
+    public List<ServerMember> knownMembers() {
+      return List.of();
+    }
+  };
+
+  /** Returns what PD must admit before it registers the store. */
+  Optional<ServerMember> claim(StoreIdentity store);
+
+  /**
+   * Returns the id of the process in etcd's API. Called when the store has joined, and before it
+   * serves.
+   */
+  CompletableFuture<Long> register(PlacementClient placement, StoreIdentity store);
+
+  /**
+   * Returns the members of etcd's API as PD has last reported them; empty if they are not known.
+   */
+  List<ServerMember> knownMembers();
+}
