@@ -35,6 +35,14 @@ final class OperatorOptions {
           "With --operator: longest time in which a region may acknowledge no put. Default: ${DEFAULT-VALUE}.")
   private Duration pauseMax = Duration.ZERO;
 
+  @Option(
+      names = "--mistakes",
+      paramLabel = "N",
+      defaultValue = "3",
+      description =
+          "With --operator: how many of six mistakes it makes in each round, such as a wrong token, a copied directory or an old disk. Default: ${DEFAULT-VALUE}.")
+  private int mistakes;
+
   boolean isEnabled() {
     return enabled;
   }
@@ -50,7 +58,8 @@ final class OperatorOptions {
     try (OperatorSoakLoop loop = new OperatorSoakLoop(
         new LocalMachines(soak.directory(), layout, Optional.ofNullable(oldLauncher)),
         keys,
-        new OperatorSoakLoop.Limits(soak.down(), soak.recovery(), pauseMax))) {
+        new OperatorSoakLoop.Limits(
+            soak.down(), soak.recovery(), pauseMax, Math.max(0, mistakes)))) {
       SoakRunner.Cluster cluster = new SoakRunner.Cluster(
           () -> loop.start(oldLauncher != null), loop::addresses, loop::stop);
       return soak.runner(cluster, "operator-results.jsonl", rounds, out).run(() -> seed -> {

@@ -10,10 +10,13 @@ import io.quorate.file.Directories;
 import io.quorate.file.OwnerOnly;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.soak.member.Machines;
+import io.quorate.soak.time.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +28,8 @@ import java.util.stream.Stream;
  */
 public final class LocalMachines implements Machines {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final String SPARE = "spare";
 
   private final ClusterHost cluster;
   private final ClusterLayout layout;
@@ -65,20 +70,25 @@ public final class LocalMachines implements Machines {
 
   @Override
   public void start(Server server) {
-    ProcessHost process = cluster.process(server.name());
+    start(cluster.process(server.name()), server, "");
+  }
+
+  private ProcessHandle start(ProcessHost process, Server server, String settings) {
     try {
       Files.writeString(
           process.configFile(),
-          ClusterHost.withoutOverridden(
-              cluster.serverConfig(layout, server.name(), server.address(), server.initialCluster())
-                  + (server.existing() ? "initial-cluster-state=existing\n" : "")));
+          ClusterHost.withoutOverridden(cluster
+                  .serverConfig(layout, process.name(), server.address(), server.initialCluster())
+                  .replaceFirst("name=.*", "name=" + server.name())
+              + settings
+              + (server.existing() ? "initial-cluster-state=existing\n" : "")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     JavaCommand java = server.old()
         ? new JavaCommand(List.of(oldLauncher.orElseThrow().toAbsolutePath().toString()))
         : JavaCommand.likeThisProcess();
-    process.start(
+    return process.start(
         java.quorate(List.of("server", "run", "--config", process.configFile().toString())),
         MemoryBudget.ofOneAmong(
             MemoryBudget.Role.STORE, ADDRESSES, 0, ProcessMemory.machineBytes()));
@@ -96,5 +106,36 @@ public final class LocalMachines implements Machines {
   @Override
   public void wipe(Server server) {
     Directories.delete(cluster.process(server.name()).dataDirectory());
+  }
+
+  @Override
+  public void copyToSpare(Server server) {
+    copy(cluster.process(server.name()).dataDirectory(), cluster.process(SPARE).dataDirectory());
+  }
+
+  private static void copy(Path from, Path to) {
+    try {
+      Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+      if (Files.isDirectory(from)) {
+        try (Stream<Path> files = Files.list(from)) {
+          files.forEach(file -> copy(file, to.resolve(file.getFileName())));
+        }
+      }
+    } catch (NoSuchFileException deleted) {
+      // A running server deletes files, and the copy of an operator would lack them, too.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public Optional<String> runOnSpare(Server server, String token, Duration timeout) {
+    ProcessHost process = cluster.process(SPARE);
+    ProcessHandle running = start(process, server, "initial-cluster-token=" + token + "\n");
+    boolean ended = Waits.until(() -> !running.isAlive(), timeout);
+    running.destroyForcibly();
+    process.stop(STOP_TIMEOUT);
+    Directories.delete(process.dataDirectory());
+    return Optional.of(process.lastLogLine()).filter(any -> ended);
   }
 }

@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -55,17 +56,24 @@ final class EtcdEndpoints implements AutoCloseable {
 
   /** Returns whether a page responds with 200. */
   boolean passes(int address, String page) {
+    return read(address, page).isPresent();
+  }
+
+  /** Returns the text of a page that responds with 200. */
+  Optional<String> read(int address, String page) {
     try {
       HttpRequest request = HttpRequest.newBuilder(
               URI.create("http://" + machines.clientAddress(address) + page))
           .timeout(PAGE_TIMEOUT)
           .build();
-      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+      return Optional.of(http.send(request, HttpResponse.BodyHandlers.ofString()))
+          .filter(response -> response.statusCode() == 200)
+          .map(HttpResponse::body);
     } catch (IOException e) {
-      return false;
+      return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
+      return Optional.empty();
     }
   }
 

@@ -1,5 +1,8 @@
 package io.quorate.soak.member;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * Runs servers by their names. Calls for different servers are thread-safe, and block until the
  * process has started or ended.
@@ -29,4 +32,15 @@ public interface Machines {
 
   /** Deletes the data of a stopped server. */
   void wipe(Server server);
+
+  /** Copies the data of a server, which may be running, to the spare disk. */
+  void copyToSpare(Server server);
+
+  /**
+   * Starts a server on the spare disk, waits for its end, and empties that disk.
+   *
+   * @param token its {@code --initial-cluster-token}
+   * @return its last words; empty if it had to be killed after the timeout
+   */
+  Optional<String> runOnSpare(Server server, String token, Duration timeout);
 }

@@ -31,6 +31,8 @@ final class MemberLoad {
     private final Set<ByteString> acknowledged = new HashSet<>();
     private long lastNanos = System.nanoTime();
     private long longestNanos;
+    private long revision;
+    private final List<String> violations = new ArrayList<>();
 
     Writer(String prefix) {
       this.prefix = prefix;
@@ -39,13 +41,20 @@ final class MemberLoad {
     void put(int iteration) {
       ByteString key = ByteString.copyFromUtf8(prefix + iteration);
       List<Integer> all = addresses.get();
+      long next;
       try {
-        endpoints
+        next = endpoints
             .kv(all.get(iteration % all.size()), PUT_TIMEOUT)
-            .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
+            .put(PutRequest.newBuilder().setKey(key).setValue(key).build())
+            .getHeader()
+            .getRevision();
       } catch (StatusRuntimeException unknownOutcome) {
         return;
       }
+      if (next <= revision && violations.isEmpty()) {
+        violations.add("a put has revision " + next + " after " + revision);
+      }
+      revision = next;
       acknowledged.add(key);
       endPause();
     }
@@ -86,12 +95,13 @@ final class MemberLoad {
   }
 
   /**
-   * Reads the keys of a stopped load, and describes the acknowledged ones that are missing, and the
-   * failures of its threads.
+   * Reads the keys of a stopped load, and describes the acknowledged ones that are missing,
+   * revisions that went back, and the failures of its threads.
    */
   List<String> violations(Duration timeout) {
     List<String> violations = new ArrayList<>(threads.failures());
     for (Writer writer : writers) {
+      violations.addAll(writer.violations);
       RangeRequest range = RangeRequest.newBuilder()
           .setKey(ByteString.copyFromUtf8(writer.prefix))
           .setRangeEnd(ByteString.copyFromUtf8(writer.prefix + "~"))

@@ -12,6 +12,7 @@ import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -35,6 +36,11 @@ final class MemberOperator {
   /** No check of health can know of a stop in the same instant. */
   private static final Duration AFTER_STOP = Duration.ofSeconds(1);
 
+  private static final String TOKEN = "etcd-cluster";
+
+  /** The age from which a copy of a directory is recognized. */
+  private static final Duration COPY_AGE = Duration.ofSeconds(15);
+
   /** What the operator does with one server. */
   enum Step {
     RESTART,
@@ -47,6 +53,25 @@ final class MemberOperator {
     MOVE,
     ADD,
     REMOVE
+  }
+
+  /** What the operator does against the manual. */
+  enum Mistake {
+    /** Starts a server of another cluster that lists the members of this one. */
+    OTHER_TOKEN,
+    /** Starts a new member without adding it. */
+    NO_MEMBER_ADD,
+    /** Starts a copy of a running server at another address. */
+    COPY,
+    /** Starts a server without its disk, and later with it. */
+    OLD_DISK,
+    /** Puts back a copy of a disk after its server has run on. */
+    OLDER_COPY,
+    /**
+     * Starts an added member as if the cluster were new. After its removal, starts it again with an
+     * empty disk.
+     */
+    RETURN_AFTER_REMOVAL
   }
 
   private final Machines machines;
@@ -103,10 +128,113 @@ final class MemberOperator {
         start(new Server(
             server.name(), server.address(), server.initialCluster(), server.existing(), false));
       case MOVE -> move(server);
-      case ADD -> add(server, random.nextBoolean());
+      case ADD -> add(server, random.nextBoolean(), /* existing= */ true);
       case REMOVE -> remove(server);
     }
     busy = "";
+  }
+
+  /** Makes a mistake that the cluster must refuse or survive, and repairs it. */
+  void make(Mistake mistake, Random random) {
+    switch (mistake) {
+      case OTHER_TOKEN ->
+        expectRefusal(unannounced(random, /* existing= */ false), "staging", "token");
+      case NO_MEMBER_ADD ->
+        expectRefusal(unannounced(random, /* existing= */ true), TOKEN, "member add");
+      case COPY -> startCopy(random);
+      case OLD_DISK, OLDER_COPY -> bringBack(mistake, random);
+      case RETURN_AFTER_REMOVAL -> returnAfterRemoval(random);
+    }
+    busy = "";
+  }
+
+  private Server unannounced(Random random, boolean existing) {
+    Server server = claim(Step.ADD, random);
+    return new Server(
+        server.name(),
+        server.address(),
+        initialCluster("") + "," + server.name() + "=" + machines.peerUrl(server.address()),
+        existing,
+        /* old= */ false);
+  }
+
+  private void startCopy(Random random) {
+    Server target = claim(Step.ADD, random);
+    stopping.lock();
+    try {
+      // A copy that starts while its original is down is a move.
+      awaitReady();
+      Server original = servers().get(random.nextInt(servers.size()));
+      busy = original.name();
+      machines.copyToSpare(original);
+    } finally {
+      stopping.unlock();
+    }
+    expectRefusal(
+        new Server(
+            busy,
+            target.address(),
+            busy + "=" + machines.peerUrl(target.address()),
+            /* existing= */ true,
+            /* old= */ false),
+        TOKEN,
+        "copy");
+  }
+
+  private void bringBack(Mistake mistake, Random random) {
+    Server server = withCurrentMembers(claim(Step.RESTART, random));
+    machines.copyToSpare(server);
+    if (mistake == Mistake.OLD_DISK) {
+      machines.wipe(server);
+    }
+    start(server);
+    awaitReadyDuringKills();
+    Waits.pause(COPY_AGE);
+    stopping.lock();
+    try {
+      awaitReady();
+      stop(server, /* kill= */ true);
+    } finally {
+      stopping.unlock();
+    }
+    expectRefusal(server, TOKEN, mistake == Mistake.OLD_DISK ? "replaced this one" : "is a copy");
+    start(server);
+  }
+
+  private void returnAfterRemoval(Random random) {
+    Server server = claim(Step.ADD, random);
+    add(server, /* learner= */ false, /* existing= */ false);
+    Server started = Objects.requireNonNull(servers.get(server.name()));
+    awaitReadyDuringKills();
+    stopping.lock();
+    try {
+      awaitReady();
+      if (endpoints
+          .read(server.address(), "/metrics")
+          .filter(text -> text.contains("quorate_pd_"))
+          .isEmpty()) {
+        throw new IllegalStateException(server.name() + " is a voter without a placement driver");
+      }
+      removeMember(server);
+    } finally {
+      stopping.unlock();
+    }
+    remove(server);
+    expectRefusal(started, TOKEN, "permanently removed");
+  }
+
+  private void expectRefusal(Server server, String token, String words) {
+    Optional<String> last = machines.runOnSpare(server, token, timeout);
+    if (last.filter(line -> line.contains(words)).isEmpty()) {
+      throw new IllegalStateException(
+          server + " was not refused with '" + words + "': " + last.orElse("it went on running"));
+    }
+  }
+
+  private void removeMember(Server server) {
+    change(cluster -> memberAt(server.address())
+        .ifPresent(member -> cluster.memberRemove(
+            MemberRemoveRequest.newBuilder().setID(member.getID()).build())));
   }
 
   /** Waits until all members are ready, chooses a server, and takes it out of service. */
@@ -130,11 +258,7 @@ final class MemberOperator {
       if (step == Step.REPLACE) {
         machines.wipe(server);
       } else if (step == Step.REMOVE) {
-        change(cluster -> {
-          memberAt(server.address())
-              .ifPresent(member -> cluster.memberRemove(
-                  MemberRemoveRequest.newBuilder().setID(member.getID()).build()));
-        });
+        removeMember(server);
       }
       return server;
     } finally {
@@ -200,7 +324,7 @@ final class MemberOperator {
         /* old= */ false));
   }
 
-  private void add(Server server, boolean learner) {
+  private void add(Server server, boolean learner, boolean existing) {
     change(cluster -> {
       if (memberAt(server.address()).isEmpty()) {
         cluster.memberAdd(MemberAddRequest.newBuilder()
@@ -209,7 +333,12 @@ final class MemberOperator {
             .build());
       }
     });
-    start(withCurrentMembers(server));
+    start(new Server(
+        server.name(),
+        server.address(),
+        initialCluster(server.name()),
+        existing,
+        /* old= */ false));
     change(cluster -> memberAt(server.address())
         .filter(Member::getIsLearner)
         .ifPresent(member -> cluster.memberPromote(

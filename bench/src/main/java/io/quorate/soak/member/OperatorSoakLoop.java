@@ -2,6 +2,7 @@ package io.quorate.soak.member;
 
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.load.RepeatedSteps;
+import io.quorate.soak.member.MemberOperator.Mistake;
 import io.quorate.soak.member.MemberOperator.Step;
 import io.quorate.soak.round.Findings;
 import java.time.Duration;
@@ -19,21 +20,22 @@ import java.util.stream.IntStream;
 
 /**
  * Runs rounds in which an operator restarts, replaces, moves, adds and removes servers in random
- * order, while further servers are killed whenever their health allows it. Checks that no
- * acknowledged put is lost and that no region pauses for long. Owned by one thread.
+ * order, and makes mistakes, while further servers are killed whenever their health allows it.
+ * Checks that no acknowledged put is lost and that no region pauses for long. Owned by one thread.
  */
 public final class OperatorSoakLoop implements AutoCloseable {
   private static final int CHECKED_ROUNDS = 5;
   private static final Duration KILL_PAUSE_MAX = Duration.ofSeconds(8);
 
   /**
-   * Times of the test.
+   * Limits of the test.
    *
    * @param down how long a killed server stays down
    * @param recovery limit of each step
    * @param pauseMax limit of the time without an acknowledged put in a region
+   * @param mistakes number of mistakes in each round
    */
-  public record Limits(Duration down, Duration recovery, Duration pauseMax) {}
+  public record Limits(Duration down, Duration recovery, Duration pauseMax, int mistakes) {}
 
   private final Machines machines;
   private final LoadKeys keys;
@@ -111,12 +113,17 @@ public final class OperatorSoakLoop implements AutoCloseable {
         kills.incrementAndGet();
       }
     });
-    List<Step> taken = new ArrayList<>();
+    List<Enum<?>> taken = new ArrayList<>();
     try {
       for (Step step : steps(random)) {
         taken.add(step);
         operator.take(step, random);
         findings.counts().merge(step.name().toLowerCase(Locale.ROOT), 1L, Long::sum);
+      }
+      for (Mistake mistake : mistakes(random)) {
+        taken.add(mistake);
+        operator.make(mistake, random);
+        findings.counts().merge(mistake.name().toLowerCase(Locale.ROOT), 1L, Long::sum);
       }
       killer.stop();
       operator.awaitReady();
@@ -143,6 +150,12 @@ public final class OperatorSoakLoop implements AutoCloseable {
         .filter(Machines.Server::old)
         .forEach(server -> steps.add(0, Step.UPGRADE));
     return steps;
+  }
+
+  private List<Mistake> mistakes(Random random) {
+    List<Mistake> all = new ArrayList<>(List.of(Mistake.values()));
+    Collections.shuffle(all, random);
+    return all.subList(0, Math.min(all.size(), limits.mistakes()));
   }
 
   @Override

@@ -45,7 +45,7 @@ class OperatorSoakIT {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
     String line =
-        "soak --servers --operator --rounds=1 --seed=1 --regions=3 --down=1s --recovery=2m --max-pause=30s --base-port="
+        "soak --servers --operator --rounds=1 --mistakes=1 --seed=1 --regions=3 --down=1s --recovery=2m --max-pause=30s --base-port="
             + FreeBase.port(10 * Machines.ADDRESSES) + " --dir=" + directory;
 
     assertThat(Quorate.execute(out, out, line.split(" ", -1))).as("%s", text).isZero();
