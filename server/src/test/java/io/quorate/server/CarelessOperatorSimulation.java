@@ -1,0 +1,74 @@
+package io.quorate.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.placement.node.member.AdmissionRule.Refusal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs seeded histories of a {@link CarelessOperator}. {@code -Dquorate.histories} sets their
+ * number.
+ */
+class CarelessOperatorSimulation {
+  private static final int HISTORIES = Integer.getInteger("quorate.histories", 2_000);
+  private static final int STEPS = 20;
+
+  private static CarelessOperator run(long seed, boolean oldRules) {
+    CarelessOperator operator = new CarelessOperator(seed, oldRules);
+    for (int step = 0;
+        step < STEPS && (oldRules || operator.cluster().findings().isEmpty());
+        step++) {
+      operator.step();
+    }
+    return operator;
+  }
+
+  @Test
+  void noMistakeBreaksAPromise() {
+    List<String> failures = new ArrayList<>();
+    Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
+    for (long seed = 0; seed < HISTORIES; seed++) {
+      CarelessOperator operator = run(seed, /* oldRules= */ false);
+      if (!operator.cluster().findings().isEmpty()) {
+        failures.add("seed " + seed + " " + operator.cluster().findings() + ": "
+            + String.join("; ", operator.cluster().history()));
+      }
+      refusals.addAll(operator.cluster().refusals());
+    }
+    failures.sort(Comparator.comparingInt(String::length));
+    assertThat(failures.stream().limit(6))
+        .as("the shortest of %d failed histories", failures.size())
+        .isEmpty();
+    assertThat(refusals)
+        .contains(
+            Refusal.REMOVED,
+            Refusal.REPLACED,
+            Refusal.OLDER_COPY,
+            Refusal.RUNNING_TWICE,
+            Refusal.OTHER_TOKEN,
+            Refusal.ADDRESS_TAKEN,
+            Refusal.NOT_EXPECTED);
+  }
+
+  /** Shows that the checks can fail. */
+  @Test
+  void theRulesOfTheLastReleaseBreakThem() {
+    Set<Finding> expected =
+        EnumSet.complementOf(EnumSet.of(Finding.MEMBER_REFUSED, Finding.STOP_NOT_SURVIVED));
+    Map<Finding, Long> firstSeeds = new EnumMap<>(Finding.class);
+    for (long seed = 0; seed < 10_000 && !firstSeeds.keySet().containsAll(expected); seed++) {
+      for (Finding finding : run(seed, /* oldRules= */ true).cluster().findings()) {
+        firstSeeds.putIfAbsent(finding, seed);
+      }
+    }
+
+    assertThat(firstSeeds.keySet()).as("first seeds: %s", firstSeeds).containsAll(expected);
+  }
+}

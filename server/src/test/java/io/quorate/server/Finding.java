@@ -1,0 +1,16 @@
+package io.quorate.server;
+
+/** A promise that a simulated cluster has broken. */
+enum Finding {
+  /** Two directories have voted for one seat in the same term, or both hold it. */
+  SEAT_USED_TWICE,
+  REVISION_WENT_BACK,
+  OTHER_TOKEN_JOINED,
+  REMOVED_SERVER_RETURNED,
+  COPY_TOOK_OVER,
+  VOTER_WITHOUT_PLACEMENT,
+  UNREACHABLE_LEADER_STAYED,
+  READY_TOO_EARLY,
+  STOP_NOT_SURVIVED,
+  MEMBER_REFUSED
+}
