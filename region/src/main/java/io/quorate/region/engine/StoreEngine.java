@@ -46,6 +46,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +88,11 @@ public final class StoreEngine implements AutoCloseable {
   private final WatchFactory watchFactory;
   private final BatchCounter readRounds = new BatchCounter();
   private final BackgroundBudget background = new BackgroundBudget();
-  private final EngineTicks ticks;
+  private final long ticksToResolve;
+
+  /** Confined to the tick thread. */
+  private long ticks;
+
   private boolean started;
   private boolean closed;
 
@@ -144,7 +149,7 @@ public final class StoreEngine implements AutoCloseable {
         throttle.throttle(),
         background,
         new ActiveRegions());
-    this.ticks = new EngineTicks(config, hosts, services, merges, raft);
+    this.ticksToResolve = Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     this.compactions = new CompactionHost(store, database, parts.space());
     this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions, background);
   }
@@ -219,11 +224,33 @@ public final class StoreEngine implements AutoCloseable {
         merges.heard(from, bytes);
       }
     });
-    threads.everyTick(ticks);
+    threads.everyTick(this::tick);
     history.start();
     compactions.start();
     throttle.start();
     LOG.info("store engine started: store={} regions={}", self, hosts.size());
+  }
+
+  /** The periodic work of the regions. Runs on the tick thread. */
+  private void tick() {
+    // A mailbox that waits for a stalled disk cannot report its work.
+    Collection<RegionHost> due = raft.diskStall().isEmpty() ? active() : hosts.values();
+    due.forEach(RegionHost::tick);
+    if (due.stream().anyMatch(host -> host.mergeState().isUnderWay())) {
+      merges.wake();
+    }
+    services.leases().times().tick(services.clock().getAsLong());
+    if (++ticks % ticksToResolve == 0) {
+      services.resolved().wantAll(hosts.values());
+    }
+  }
+
+  /** Returns the replicas that have work or a deadline. */
+  private List<RegionHost> active() {
+    return services.active().current().stream()
+        .map(hosts::get)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /** Opens a connection for watches of this store's regions. The caller must close it. */
@@ -432,7 +459,7 @@ public final class StoreEngine implements AutoCloseable {
 
   /** Returns those of the leaders that have work or a deadline, such as locks or leases. */
   public List<RegionHost> activeLeaders() {
-    return ticks.active().stream().filter(RegionHost::leading).toList();
+    return active().stream().filter(RegionHost::leading).toList();
   }
 
   /** Returns the regions with a permanently removed replica on this store. */

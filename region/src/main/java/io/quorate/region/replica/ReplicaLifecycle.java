@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Termination;
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -57,6 +58,17 @@ public final class ReplicaLifecycle
     void drop(RegionId region);
   }
 
+  /** A replica with its log. */
+  private record Running(ReplicaStateMachine machine, ReplicatedLog<EntryResult> log) {
+    /** Returns the membership epoch, as far as the replica knows it. */
+    long membership() {
+      return machine
+          .inner()
+          .map(inner -> inner.descriptor().epoch().membership())
+          .orElse(0L);
+    }
+  }
+
   private final MoveLimits limits;
   private final StoreId self;
   private final RaftDatabase database;
@@ -67,8 +79,11 @@ public final class ReplicaLifecycle
   private final ReplicaStateMachine.Shared shared;
   private final Engine engine;
   private final Object lock;
-  private final RunningReplicas running;
-  private final ReplicaRemover remover;
+  private final ReplicaDeletion deletion;
+
+  /** The replicas with a running log, including empty ones. Changed under the lock. */
+  private final Map<RegionId, Running> running = new ConcurrentHashMap<>();
+
   private final Set<RegionId> requested = ConcurrentHashMap.newKeySet();
   private final DamagedReplicas corruptReplicas;
   /** Snapshot installation retries per region. Guarded by the lock. */
@@ -111,11 +126,10 @@ public final class ReplicaLifecycle
     this.database = database;
     this.raft = raft;
     this.store = store;
-    ReplicaDeletion deletion = new ReplicaDeletion(store, database, raft);
+    this.deletion = new ReplicaDeletion(store, database, raft);
     this.corruptReplicas = new DamagedReplicas(store, database, deletion);
     this.claims = new RangeClaims(store);
-    this.running = new RunningReplicas(raft, claims, engine::drop);
-    this.remover = new ReplicaRemover(running, corruptReplicas, deletion, claims, store, database);
+
     this.install = new SnapshotInstaller(store, database);
     this.shared = new ReplicaStateMachine.Shared(store, claims, install, parts, background, this);
     this.engine = engine;
@@ -135,7 +149,7 @@ public final class ReplicaLifecycle
   /** Starts the empty replicas that were found on disk. */
   public void startEmpty() {
     store.replicas().forEach((region, record) -> {
-      if (record.state() == ReplicaRecord.State.EMPTY && !running.has(region)) {
+      if (record.state() == ReplicaRecord.State.EMPTY && !running.containsKey(region)) {
         begin(region, record.replica(), Optional.empty());
       }
     });
@@ -156,25 +170,24 @@ public final class ReplicaLifecycle
         .or(() -> descriptor.peerOn(self).map(peer -> peer.replica()))
         .orElseThrow(
             () -> new IllegalArgumentException(descriptor + " has no replica on store " + self));
-    RunningReplicas.Running started = begin(descriptor.id(), replica, Optional.of(region));
+    Running started = begin(descriptor.id(), replica, Optional.of(region));
     engine.serve(started.machine().inner().orElseThrow(), started.log());
   }
 
-  private RunningReplicas.Running begin(
-      RegionId region, long replica, Optional<RegionStore> whole) {
+  private Running begin(RegionId region, long replica, Optional<RegionStore> whole) {
     ReplicaId id = new ReplicaId(self.value(), replica);
     ReplicaStateMachine machine = new ReplicaStateMachine(shared, region, id, whole);
     ReplicatedLog<EntryResult> replicated =
         raft.start(new GroupId(region.value()), id, machine, Snapshots.ranges(machine));
-    RunningReplicas.Running started = new RunningReplicas.Running(machine, replicated);
-    running.add(started);
+    Running started = new Running(machine, replicated);
+    running.put(region, started);
     missingReplicaRequests.onReplicaCreated(region);
     return started;
   }
 
   /** Returns the state machine of a running replica. */
   Optional<ReplicaStateMachine> machine(RegionId region) {
-    return Optional.ofNullable(running.get(region)).map(RunningReplicas.Running::machine);
+    return Optional.ofNullable(running.get(region)).map(Running::machine);
   }
 
   /** Returns the ids of all replicas on this store by region, including empty ones. */
@@ -195,7 +208,7 @@ public final class ReplicaLifecycle
 
   /** Returns whether this store has a replica of the region, including an empty one. */
   public boolean has(RegionId region) {
-    return running.has(region) || corruptReplicas.all().containsKey(region);
+    return running.containsKey(region) || corruptReplicas.all().containsKey(region);
   }
 
   /** Called when a leader has sent a message to a replica that does not exist here. Thread-safe. */
@@ -227,14 +240,14 @@ public final class ReplicaLifecycle
             replica);
         return;
       }
-      RunningReplicas.Running older = running.get(region);
+      Running older = running.get(region);
       if (older != null) {
         if (older.machine().self().replica() >= replica) {
           return;
         }
         // A store has at most one replica of a region. The leader knows a later one, so this one
         // was removed.
-        remover.destroy(older, older.membership());
+        destroy(older, older.membership());
       } else if (corruptReplicas.isHere(region, replica - 1)) {
         // The leader requests a later replica, so the corrupt one was removed.
         corruptReplicas.destroy(region, claims);
@@ -287,10 +300,10 @@ public final class ReplicaLifecycle
   }
 
   /** Runs the task later under the lock, unless the replica has ended or was replaced by then. */
-  private void whileHere(ReplicaStateMachine machine, Consumer<RunningReplicas.Running> task) {
+  private void whileHere(ReplicaStateMachine machine, Consumer<Running> task) {
     later(() -> {
       synchronized (lock) {
-        RunningReplicas.Running here = running.get(machine.region());
+        Running here = running.get(machine.region());
         if (engine.running() && here != null && here.machine() == machine) {
           task.accept(here);
         }
@@ -332,10 +345,10 @@ public final class ReplicaLifecycle
    * @param half record of an incomplete installation; empty if the installation failed before it
    *     changed anything, so that the replica is intact
    */
-  private void restart(RunningReplicas.Running failed, Optional<ReplicaRecord> half) {
+  private void restart(Running failed, Optional<ReplicaRecord> half) {
     RegionId region = failed.machine().region();
     long replica = failed.machine().self().replica();
-    running.stop(region);
+    stop(region);
     if (half.isPresent()) {
       try (WriteBatch batch = new WriteBatch()) {
         ReplicaRecovery.wipe(batch, install, raft, region, half.get());
@@ -361,29 +374,120 @@ public final class ReplicaLifecycle
     later(() -> {
       synchronized (lock) {
         if (engine.running()) {
-          remover.ended(region);
+          deleteMergedLog(region);
         }
       }
     });
   }
 
+  /** Stops and deletes the log of a region that was merged into its left neighbour. */
+  private void deleteMergedLog(RegionId region) {
+    Running over = running.get(region);
+    if (over != null
+        && !over.machine().inner().map(machine -> machine.store().isOver()).orElse(true)) {
+      return;
+    }
+    stop(region);
+    deletion.deleteLog(region);
+    LOG.info("log of merged region deleted: region={}", region);
+  }
+
   @Override
   public void removed(ReplicaStateMachine machine, long membership) {
-    whileHere(machine, leaving -> remover.destroy(leaving, membership));
+    whileHere(machine, leaving -> destroy(leaving, membership));
   }
 
-  /** See {@link ReplicaRemover#destroy(RegionId, long, long)}. */
+  /**
+   * Destroys a replica that its region no longer lists.
+   *
+   * @param membership epoch that proves the removal; a replica that knows a later epoch, or is a
+   *     member at this one, is kept
+   * @return whether the replica is gone now
+   */
   public boolean destroy(RegionId region, long replica, long membership) {
     synchronized (lock) {
-      return remover.destroy(region, replica, membership);
+      Running toRemove = running.get(region);
+      if (toRemove == null) {
+        return corruptReplicas.destroyIfRemoved(region, replica, membership, claims);
+      }
+      Optional<RegionDescriptor> known =
+          toRemove.machine().inner().map(RegionStateMachine::descriptor);
+      boolean contradicts = known.isPresent()
+          && (known.get().epoch().membership() > membership
+              || (known.get().epoch().membership() == membership
+                  && known.get().peers().stream().anyMatch(peer -> peer.replica() == replica)));
+      if (toRemove.machine().self().replica() != replica || contradicts) {
+        LOG.info(
+            "replica not destroyed, another replica exists here: region={} replica={} existing={} descriptor={}",
+            region,
+            replica,
+            toRemove.machine().self(),
+            known);
+        return false;
+      }
+      destroy(toRemove, membership);
+      return true;
     }
   }
 
-  /** See {@link ReplicaRemover#destroyMerged}. */
+  /**
+   * Destroys a replica of a region that no longer exists. Keeps it while it is frozen for a left
+   * neighbour with a replica on this store: the neighbour's log or a snapshot will take over the
+   * range.
+   *
+   * @return whether the replica is gone now
+   */
   public boolean destroyMerged(RegionId region, long replica) {
     synchronized (lock) {
-      return remover.destroyMerged(region, replica);
+      Running over = running.get(region);
+      if (over == null) {
+        corruptReplicas.destroyOf(region, replica, claims);
+        return !corruptReplicas.isHere(region, replica);
+      }
+      boolean awaited = over.machine()
+          .inner()
+          .flatMap(inner -> inner.store().mergeState().frozen())
+          .filter(frozen -> running.containsKey(frozen.left()))
+          .isPresent();
+      if (awaited || over.machine().self().replica() != replica) {
+        return false;
+      }
+      destroy(over, Long.MAX_VALUE);
+      return true;
     }
+  }
+
+  /** Stops the replica, then deletes all its data in one write. */
+  private void destroy(Running toRemove, long membership) {
+    ReplicaStateMachine machine = toRemove.machine();
+    RegionId region = machine.region();
+    stop(region);
+    Optional<RegionStore> held = machine.inner().map(RegionStateMachine::store);
+    held.ifPresent(RegionStore::retire);
+    Optional<KeyRange> range = held.map(had -> had.descriptor().range());
+    Runnable write =
+        () -> deletion.destroy(region, range, new Tombstone(machine.self().replica(), membership));
+    if (held.isEmpty()) {
+      write.run();
+    } else if (!held.get().end(write)) {
+      // The range belongs to another region now, whose data must not be deleted.
+      deletion.deleteLog(region);
+    }
+    database.sync();
+    range.ifPresent(store::forget);
+    corruptReplicas.forget(region);
+    LOG.info("replica destroyed: region={} replica={}", region, machine.self().replica());
+  }
+
+  /**
+   * Stops the replica's log, ends its service and releases its range. Blocks until the log has
+   * stopped.
+   */
+  private void stop(RegionId region) {
+    raft.stop(new GroupId(region.value()));
+    engine.drop(region);
+    running.remove(region);
+    claims.release(region);
   }
 
   private void later(Runnable task) {

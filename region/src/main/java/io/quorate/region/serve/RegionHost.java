@@ -24,6 +24,7 @@ import io.quorate.region.consistency.ChecksumProposer;
 import io.quorate.region.consistency.ConsistencyChecker;
 import io.quorate.region.history.GcReplica;
 import io.quorate.region.history.SafePointProposer;
+import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.membership.PeerChanges;
 import io.quorate.region.membership.ReplicaHealth;
@@ -52,6 +53,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One region's replica in service. Connects the request paths, the log and the state machine, and
@@ -62,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionHost implements MergingRegion, WatchedRegion {
 
+  private static final Logger LOG = LoggerFactory.getLogger(RegionHost.class);
   private static final String STALLED = "the disk of this store is stalled";
 
   private final StoreServices services;
@@ -77,7 +81,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   private final ChecksumProposer checksums;
   private final SafePointProposer safePoints;
   private final LoadSample load;
-  private final ReplicaEvents events;
+
   private final PendingResponses pending = new PendingResponses(this::post);
 
   private RegionHost(
@@ -99,7 +103,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         services.clock(),
         this::post,
         mailbox::put,
-        (reason, cause) -> events().onFailed(reason, cause));
+        this::onFailed);
 
     this.load = new LoadSample(machine.descriptor().id().value());
     this.paths = new RequestPaths(
@@ -124,7 +128,6 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         machine.consistencyChecker(),
         () -> services.oracle().newestKnown().featureLevel());
     this.safePoints = new SafePointProposer(raft);
-    this.events = new ReplicaEvents(this, machine, context, paths, splits, services.listener());
   }
 
   /** Starts to serve a replica whose log already runs on the state machine. */
@@ -400,7 +403,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
    * proposals end.
    */
   public void close() {
-    post(events::loseLeadership);
+    post(this::loseLeadership);
     post(() -> watches().onLeadershipLost(/* stopped= */ true));
     post(paths::abandon);
     mailbox.close();
@@ -413,8 +416,95 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     post(paths::onEnded);
   }
 
-  ReplicaEvents events() {
-    return events;
+  void onDescriptorChanged() {
+    services.listener().onChanged(this);
+  }
+
+  /** Called on the apply thread before the split takes effect. */
+  void beforeSplit(Outcome.Split incoming) {
+    context.errors().splitChildren(incoming.children());
+  }
+
+  /** Called on the apply thread after a split took effect. */
+  void onSplit() {
+    LOG.info(
+        "region was split: region={} epoch={} range={}",
+        descriptor().id(),
+        descriptor().epoch(),
+        descriptor().range());
+    machine.watchers().reshaped(context.errors().epochMismatch());
+    post(() -> {
+      paths.onRangeChanged();
+      if (context.term() != 0) {
+        splits.nudge(context.term());
+      }
+    });
+    services.listener().onChanged(this);
+  }
+
+  /**
+   * Called on the apply thread after a merge step changed the range, or froze or thawed the region.
+   */
+  void onMergeStep(MergeStep step, Outcome.Merge done) {
+    LOG.info(
+        "merge step applied: region={} epoch={} step={}",
+        done.region().id(),
+        done.region().epoch(),
+        step);
+    context.errors().onMerged(done.region().range());
+    post(paths::onRangeChanged);
+    services.listener().onChanged(this);
+  }
+
+  /** Called on the apply thread. */
+  void onLeases(List<LeaseChange.Home> changes) {
+    post(() -> paths.onLeasesChanged(changes));
+  }
+
+  /** Called on the apply thread. */
+  void onExpiries(List<LeaseChange.Expiry> changes) {
+    post(() -> paths.expirer().onChanged(changes));
+  }
+
+  void onLeading(long newTerm) {
+    post(() -> {
+      if (newTerm > context.term()) {
+        context.setTerm(newTerm);
+        LOG.info("became leader: region={} term={}", descriptor().id(), newTerm);
+        paths.onLeading(newTerm);
+      }
+    });
+    services.listener().onChanged(this);
+  }
+
+  void onLeadershipLost(long lostTerm) {
+    post(() -> {
+      if (lostTerm >= context.term()) {
+        loseLeadership();
+      }
+    });
+    services.listener().onChanged(this);
+  }
+
+  private void loseLeadership() {
+    if (context.term() != 0) {
+      LOG.info("lost leadership: region={} term={}", descriptor().id(), context.term());
+      context.setTerm(0);
+      paths.onLeadershipLost();
+    }
+    watches().onLeadershipLost(context.failure().isPresent());
+  }
+
+  private void onFailed(String reason, @Nullable Throwable cause) {
+    LOG.error(
+        "replica stopped after a failure: region={} epoch={} cause={}",
+        descriptor().id(),
+        descriptor().epoch(),
+        reason,
+        cause);
+    post(this::loseLeadership);
+    machine.broken();
+    services.listener().onFailed(this, reason);
   }
 
   /** Stops the replica permanently. */

@@ -170,7 +170,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       reason = failure;
     }
     if (term != 0) {
-      newHost.events().onLeading(term);
+      newHost.onLeading(term);
     }
     if (reason != null) {
       newHost.fail(reason, null);
@@ -193,7 +193,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     }
     watchers.replaced(new RegionError.Unavailable("replica was replaced by a snapshot"));
     if (attached != null) {
-      attached.events().onDescriptorChanged();
+      attached.onDescriptorChanged();
     }
   }
 
@@ -299,7 +299,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     watchers.replaced(
         new RegionError.Unavailable("the region was recovered from its surviving replicas"));
     if (attached != null) {
-      attached.events().onDescriptorChanged();
+      attached.onDescriptorChanged();
     }
   }
 
@@ -313,14 +313,14 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     if (attached != null && store.changes().judge(split) instanceof Outcome.Split incoming) {
       // Remember the new regions before the first request is rejected, so that clients are
       // redirected to them.
-      attached.events().beforeSplit(incoming);
+      attached.beforeSplit(incoming);
     }
     RegionChanges.SplitResult splitResult =
         store.changes().split(entry.index(), entry.term(), split, splitListener.seeds());
     if (splitResult.outcome() instanceof Outcome.Split done) {
       size.forget();
       if (attached != null) {
-        attached.events().onSplit();
+        attached.onSplit();
       }
       splitListener.born(done, splitResult.born(), leads);
     }
@@ -354,7 +354,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       mergeListener.ended(right.id(), done.region());
     }
     if (attached != null) {
-      attached.events().onMergeStep(step, done);
+      attached.onMergeStep(step, done);
     }
     return outcome;
   }
@@ -382,11 +382,11 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     }
     attached.resolver().onApplied();
     if (!session.ownedLeases().isEmpty()) {
-      attached.events().onLeases(session.ownedLeases());
+      attached.onLeases(session.ownedLeases());
     }
     List<LeaseChange.Expiry> expiries = leads ? session.expiries() : List.of();
     if (!expiries.isEmpty()) {
-      attached.events().onExpiries(expiries);
+      attached.onExpiries(expiries);
     }
     if (session.changesLocks()) {
       attached.txns().turns().onApplied(session.lockChanges());
@@ -428,7 +428,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached = host;
     }
     if (store.changes().follow(index, term, membership) && attached != null) {
-      attached.events().onDescriptorChanged();
+      attached.onDescriptorChanged();
     }
   }
 
@@ -448,7 +448,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached = host;
     }
     if (attached != null) {
-      attached.events().onLeading(term);
+      attached.onLeading(term);
     }
   }
 
@@ -462,7 +462,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached = host;
     }
     if (attached != null) {
-      attached.events().onLeadershipLost(term);
+      attached.onLeadershipLost(term);
     }
   }
 

@@ -28,7 +28,6 @@ import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.LockColumnFamilies;
-import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.StoredLeases;
 import io.quorate.region.storage.dedupe.DedupeCache;
 import io.quorate.region.storage.dedupe.DedupeStore;
@@ -42,7 +41,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.rocksdb.WriteBatch;
 
 /**
  * Applies committed commands in one write. Each sees the effects of earlier ones. Apply thread
@@ -226,25 +224,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
    */
   public void raiseEpoch(long entryIndex, long entryTerm, RaiseEpoch raise) {
     committed = true;
-    region.whileAlive(() -> writeEpoch(entryIndex, entryTerm, raise));
-  }
-
-  private void writeEpoch(long index, long term, RaiseEpoch raise) {
-    RegionStore.State state = region.state();
-    if (index <= state.position().index()) {
-      return;
-    }
-    RegionDescriptor next = raise.judge(state.descriptor());
-    RegionMeta.Position applied =
-        new RegionMeta.Position(index, term, state.position().lastRevision());
-    StoreDatabase database = store.database();
-    try (WriteBatch batch = new WriteBatch()) {
-      database.putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
-      database.putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(applied));
-      database.write(batch);
-    }
-    region.moveTo(new RegionStore.State(
-        next, applied, state.gcSafePoint(), state.merge(), state.grownAt(), state.locks()));
+    region.changes().raiseEpoch(entryIndex, entryTerm, raise);
   }
 
   /** Returns all mutations of the session so far, in order. */

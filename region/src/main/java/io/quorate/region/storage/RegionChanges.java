@@ -75,6 +75,21 @@ public final class RegionChanges {
         before.descriptor().range(),
         new RegionEpoch(epoch.version(), epoch.membership() + 1),
         peers));
+    writeDescriptor(index, term, next);
+    return true;
+  }
+
+  /** Applies an entry that only raises the epoch. */
+  void raiseEpoch(long index, long term, RaiseEpoch raise) {
+    region.whileAlive(() -> {
+      if (index > region.appliedIndex()) {
+        writeDescriptor(index, term, raise.judge(region.descriptor()));
+      }
+    });
+  }
+
+  private void writeDescriptor(long index, long term, RegionDescriptor next) {
+    RegionStore.State before = region.state();
     RegionMeta.Position position =
         new RegionMeta.Position(index, term, before.position().lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
@@ -86,7 +101,6 @@ public final class RegionChanges {
     }
     region.moveTo(new RegionStore.State(
         next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));
-    return true;
   }
 
   /**
