@@ -19,8 +19,8 @@ final class CsvRows {
   private static final Pattern COMMENT = Pattern.compile("#+\\s");
   private static final Pattern PADDING = Pattern.compile("^\ufeff?\\h|\\h$");
 
-  /** The line below the header of a table in Markdown or from a database shell. */
-  private static final Pattern RULE = Pattern.compile("[:\\s]*+--[-+:\\s]*+");
+  /** A field of the line below the header of a table in Markdown or from a database shell. */
+  private static final Pattern RULE = Pattern.compile("\\s*+(:?-[-+]*+:?|={3,}+)?\\s*+");
 
   private final TextInput text;
   private final ReadOptions options;
@@ -147,10 +147,16 @@ final class CsvRows {
   private void readRows(CsvHeader first, char separator, ReadOptions notation) throws IOException {
     CsvFields rows = new CsvFields(text, separator, notation);
     CsvHeader header = first;
-    long ruleLine = separator == '|' ? text.line() : 0;
+    boolean mayBeRule = text.peek() != '"';
     for (List<String> row = rows.next(); !row.isEmpty(); row = rows.next()) {
-      if (isEmpty(row, header)
-          || (rows.line() == ruleLine && RULE.matcher(String.join("", row)).matches())) {
+      boolean rule = mayBeRule && !header.marksAsData(row) && isRule(row, separator);
+      mayBeRule = false;
+      // In Markdown, a rule is required. Elsewhere the row might be a key.
+      if (rule && separator != '|') {
+        sink.warn("line " + rows.line()
+            + ": skipped the rule below the header; if it is a key, put it in quotes");
+      }
+      if (rule || isEmpty(row, header)) {
         continue;
       }
       Optional<CsvHeader> repeated = header.marksAsData(row) || options.keeps(Part.REPEATED_HEADERS)
@@ -159,6 +165,7 @@ final class CsvRows {
       try {
         if (repeated.isPresent()) {
           header = repeat(header, repeated.get(), rows.line());
+          mayBeRule = text.peek() != '"';
         } else if (!rows.beganWithHash() || !skipsComment(row, rows.line())) {
           accept(header, row, rows.line());
           if (rows.wasPadded(header.key()) || rows.wasPadded(header.value())) {
@@ -216,6 +223,15 @@ final class CsvRows {
     if (options.isOpen(part) && warned.add(part)) {
       sink.warn("line " + line + ": " + message);
     }
+  }
+
+  /** A single dash for key and value is data, unless it stands between the bars of Markdown. */
+  private static boolean isRule(List<String> row, char separator) {
+    return row.stream().allMatch(field -> RULE.matcher(field).matches())
+        && (separator == '|' || row.stream().filter(field -> !field.isBlank()).count() > 1)
+        && row.stream()
+            .anyMatch(field -> field.strip().length() > 1
+                || (separator == '|' && row.get(0).isBlank() && !field.isBlank()));
   }
 
   /** Spreadsheets write empty rows as separators only. A key may consist of blanks. */

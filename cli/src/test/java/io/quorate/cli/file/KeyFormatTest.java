@@ -173,6 +173,12 @@ class KeyFormatTest {
         "key, value~a, 1~b, \"2\" # line 2: blanks around fields are removed, as in the header; --blanks keep stores them",
         "key  \tvalue~a    \t1    ~b\t2 # line 2: blanks around fields are removed, as in the header; --blanks keep stores them",
         "key|value~---|:--:~a|1~b|2 #",
+        "key|value~:-:|:-:~a|1~b|2 #",
+        "key|value~-----+-----~a|1~b|2 #",
+        "|key|value|~|:-:|:-:|~|a|1|~|b|2| # line 1: not imported: column 1, column 4",
+        "|key|value|~|-|-|~|a|1|~|b|2| # line 1: not imported: column 1, column 4",
+        "key,value~---,-----~a,1~b,2 # line 2: skipped the rule below the header; if it is a key, put it in quotes",
+        "key\tvalue~===\t=====~a\t1~b\t2 # line 2: skipped the rule below the header; if it is a key, put it in quotes",
         "Export of March~~key,value~a,1~b,2 # line 1: skipped 'Export of March' above the header",
         ",key,value~0,a,1~1,b,2 # line 1: not imported: column 1",
         "key,value,comment,~a,1,x,~b,2 # line 1: not imported: 'comment', column 4",
@@ -184,6 +190,16 @@ class KeyFormatTest {
         read(KeyFormat.CSV, lines.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8), DEFAULT);
     assertThat(found.keys).isEqualTo(CLEAN);
     assertThat(found.warnings).isEqualTo(Stream.ofNullable(warning).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"-,-~a,1", "\"---\",-----~a,1", "---,1~a,1", "---,~a,1", "a,1~---,-----"})
+  void dashesThatAreNoRuleAreImported(String rows) throws IOException {
+    byte[] file = ("key,value~" + rows).replace("~", "\n").getBytes(StandardCharsets.UTF_8);
+    Found found = read(KeyFormat.CSV, file, DEFAULT);
+    assertThat(found.keys).hasSize(2);
+    assertThat(found.warnings).isEmpty();
   }
 
   @ParameterizedTest
