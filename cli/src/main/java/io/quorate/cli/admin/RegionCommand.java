@@ -65,7 +65,7 @@ public final class RegionCommand implements Runnable {
       return ExitCode.NO;
     }
     Located region = shown.listing().regions().get(0);
-    RegionTable table = new RegionTable(cluster);
+    RegionTable table = new RegionTable(cluster, List.of(region));
     Map<String, Object> json = table.json(region);
     json.put(
         "operators",
@@ -236,7 +236,7 @@ public final class RegionCommand implements Runnable {
       ClientOptions cluster, Output output, List<RegionId> ids, long revision) {
     ConsistencyCheckLoop.Results reported = cluster.withPlacement(
         pd -> ConsistencyCheckLoop.begin(pd).run(ids, revision, cluster.timeout()));
-    RegionTable table = new RegionTable(cluster);
+    RegionTable table = new RegionTable(cluster, List.of());
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("regions", reported.regions().stream().map(table::json).toList());
     json.put("silent", reported.silent());

@@ -24,7 +24,7 @@ final class RegionListCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<Located> regions = cluster.withPlacement(RegionListCommand::all);
-    RegionTable table = new RegionTable(cluster);
+    RegionTable table = new RegionTable(cluster, regions);
     output.print(regions.stream().map(table::json).toList(), out -> table.print(out, regions));
     return ExitCode.OK;
   }

@@ -3,8 +3,12 @@ package io.quorate.cli.admin;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.client.placement.Located;
 import io.quorate.console.json.RegionJson;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceStatus;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
@@ -15,9 +19,23 @@ import java.util.stream.Collectors;
 final class RegionTable {
   private final ClientOptions cluster;
 
-  /** @param cluster determines how keys are printed */
-  RegionTable(ClientOptions cluster) {
+  /** Names of the namespaces by id; empty if no boundary has the prefix of one. */
+  private final Map<Integer, String> namespaces;
+
+  /**
+   * Reads the names of the namespaces from the cluster, if the regions need them.
+   *
+   * @param cluster also determines how keys are printed
+   */
+  RegionTable(ClientOptions cluster, List<Located> regions) {
     this.cluster = cluster;
+    boolean prefixed = regions.stream()
+        .anyMatch(each -> NamespaceKeys.of(each.region().range()) != NamespaceKeys.DEFAULT);
+    this.namespaces = prefixed
+        ? cluster.withOperator(client -> client.namespaces().list().join().stream()
+            .map(NamespaceStatus::getInfo)
+            .collect(Collectors.toMap(NamespaceInfo::getId, NamespaceInfo::getName)))
+        : Map.of();
   }
 
   void print(PrintWriter out, List<Located> regions) {
@@ -65,9 +83,23 @@ final class RegionTable {
     }));
   }
 
+  /** Returns the keys as their namespace sees them, after its name unless it is the default. */
   private String keys(KeyRange range) {
-    return "[" + cluster.text(range.start()) + ", "
-        + (range.isUnbounded() ? "∞" : cluster.text(range.end())) + ")";
+    int namespace = NamespaceKeys.of(range);
+    if (NamespaceKeys.isUnused(range)) {
+      return "reserved for new namespaces";
+    }
+    if (namespace != NamespaceKeys.DEFAULT && !namespaces.containsKey(namespace)) {
+      return "of a dropped namespace";
+    }
+    int prefix = NamespaceKeys.prefix(namespace).length();
+    boolean last = range.isUnbounded() || NamespaceKeys.ofKey(range.end()) != namespace;
+    return (namespace == NamespaceKeys.DEFAULT ? "" : namespaces.get(namespace) + ": ")
+        + "[" + text(range.start(), prefix) + ", " + (last ? "∞" : text(range.end(), prefix)) + ")";
+  }
+
+  private String text(Bytes stored, int prefix) {
+    return cluster.text(stored.slice(prefix, stored.length()));
   }
 
   Map<String, Object> json(Located located) {

@@ -84,6 +84,9 @@ export function boundary(stored) {
 /** The stored keys of one region or of neighbours, with the names of their namespaces. */
 export function storedRange(start, end, regions = 1) {
   const [from, to] = [locate(start), locate(end)];
+  if (from.exists === false && regions === 1) {
+    return el('span.range', {}, el('span.dim', {}, to.namespace ? 'of a dropped namespace' : 'reserved for new namespaces'));
+  }
   const name = ({ namespace }) => namespace && el('span.namespace', {}, `${namespace}: `);
   // A single region ends with its namespace if the next one begins there.
   const crosses = regions > 1 && to.namespace !== from.namespace;

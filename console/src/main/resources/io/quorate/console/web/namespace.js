@@ -20,7 +20,7 @@ export function choose(name) {
   else sessionStorage.removeItem(CHOSEN);
 }
 
-export const nameOf = id => names.get(id) ?? `no namespace (${id})`;
+export const nameOf = id => names.get(id) ?? `dropped (${id})`;
 
 function decode(hex) {
   const octets = Uint8Array.from(hex.match(/../g) ?? [], octet => parseInt(octet, 16));
@@ -36,5 +36,5 @@ export function locate(stored) {
   const parts = names.has(0) && PREFIX.exec(stored?.hex ?? '');
   if (!parts) return { key: stored };
   const id = parseInt(parts[1], 16);
-  return { namespace: nameOf(id), exists: names.has(id), key: decode(parts[2]) };
+  return { namespace: names.get(id) ?? 'unused', exists: names.has(id), key: decode(parts[2]) };
 }
