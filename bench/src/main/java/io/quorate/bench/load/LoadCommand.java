@@ -136,14 +136,14 @@ public final class LoadCommand implements Callable<Integer> {
 
   @Option(
       names = "--db",
-      description = "Class of a YCSB binding in bench/peers, to measure another system.")
+      description = "Class of a client in bench/peers, to measure another system.")
   @Nullable
   String binding;
 
-  @Option(names = "--db-path", description = "Class path of --db, which includes YCSB.")
+  @Option(names = "--db-path", description = "Class path of --db.")
   String bindingPath = "";
 
-  @Option(names = "--property", description = "YCSB property for --db, name=value; repeatable.")
+  @Option(names = "--property", description = "Property for --db, name=value; repeatable.")
   Map<String, String> properties = Map.of();
 
   @Option(

@@ -121,11 +121,11 @@ public final class YcsbCommand implements Callable<Integer> {
           Target.other(new YcsbBinding(binding.get(), path, jvmOptions, settings.ofBindings())));
     }
     if (etcd.isPresent()) {
-      settings.forbid(ConnectionOptions.PD, "with --etcd");
+      settings.forbid(QuorateYcsb.PLACEMENT, "with --etcd");
       return run(phases, Target.etcd(etcd.get(), chosen, jvmOptions));
     }
     boolean mayEmbed = phases.size() > 1
-        && settings.find(ConnectionOptions.PD).isEmpty()
+        && settings.find(QuorateYcsb.PLACEMENT).isEmpty()
         && System.getenv("QUORATE_PD") == null
         && chosen.namespace().isEmpty()
         && chosen.login().isEmpty()
@@ -229,7 +229,7 @@ public final class YcsbCommand implements Callable<Integer> {
         .stores(EMBEDDED_STORES)
         .splitKeys(SplitKeys.evenly(EMBEDDED_REGIONS, "user"))
         .start()) {
-      properties.setProperty(ConnectionOptions.PD, cluster.pdAddresses());
+      properties.setProperty(QuorateYcsb.PLACEMENT, cluster.pdAddresses());
       return run(phases, Target.sdk(ConnectionOptions.of(properties), jvmOptions));
     }
   }

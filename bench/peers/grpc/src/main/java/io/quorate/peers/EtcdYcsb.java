@@ -2,8 +2,8 @@ package io.quorate.peers;
 
 import java.util.List;
 
-/** YCSB binding of etcd's API. The property {@code etcd.endpoints} contains the addresses of the servers. */
-public final class EtcdYcsb extends PeerYcsb {
+/** Connects by etcd's API. The property {@code etcd.endpoints} contains the addresses of the servers. */
+public final class EtcdYcsb extends Peer {
   @Override
   public KeyValueClient connect() {
     return new EtcdClient(List.of(getProperties().getProperty("etcd.endpoints").split(",")));

@@ -2,6 +2,7 @@ package io.quorate.peers;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Operations that the load generator needs from the client of a system. Thread-safe. */
 public interface KeyValueClient extends AutoCloseable {
@@ -16,9 +17,19 @@ public interface KeyValueClient extends AutoCloseable {
     throw new UnsupportedOperationException("this peer's watches are not measured");
   }
 
-  /** Returns the values of the first keys from {@code from} on. Only YCSB's workload E needs it. */
+  /** Returns the values of the first keys from {@code from} on. */
   default CompletableFuture<List<byte[]>> scan(byte[] from, int limit) {
     throw new UnsupportedOperationException("this system is not scanned");
+  }
+
+  /** Same as {@link #scan}. A client may ignore {@code end}, since the peers hold no other keys. */
+  default CompletableFuture<List<byte[]>> range(byte[] from, byte[] end, int limit) {
+    return scan(from, limit);
+  }
+
+  /** Reads a key, and puts its changed value unless another write came between. Completes with whether it did. */
+  default CompletableFuture<Boolean> tryModify(byte[] key, Function<byte[], byte[]> change) {
+    throw new UnsupportedOperationException("this client has no conditional put");
   }
 
   @Override

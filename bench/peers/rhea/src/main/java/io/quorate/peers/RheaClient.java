@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
 import com.alipay.sofa.jraft.rhea.storage.KVEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Adapts RheaKV's client to the load generator. Thread-safe. */
 record RheaClient(DefaultRheaKVStore store) implements KeyValueClient {
@@ -32,6 +33,11 @@ record RheaClient(DefaultRheaKVStore store) implements KeyValueClient {
         store.singleRegionScan(from, null, limit, readOnlySafe, returnValue).stream()
             .map(KVEntry::getValue)
             .toList());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> tryModify(byte[] key, Function<byte[], byte[]> change) {
+    return get(key).thenCompose(value -> store.compareAndPut(key, value, change.apply(value)));
   }
 
   @Override

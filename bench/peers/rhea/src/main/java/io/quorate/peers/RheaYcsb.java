@@ -2,16 +2,15 @@ package io.quorate.peers;
 
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
 import java.util.Properties;
-import site.ycsb.DBException;
 
 /**
- * YCSB binding of RheaKV. The property {@code rheakv.peers} contains the addresses of the servers. With several regions,
+ * Connects to RheaKV. The property {@code rheakv.peers} contains the addresses of the servers. With several regions,
  * {@code rheakv.regions} and {@code rheakv.keys} must equal the servers' options. {@code rheakv.batching} switches the client's
  * batching.
  */
-public final class RheaYcsb extends PeerYcsb {
+public final class RheaYcsb extends Peer {
   @Override
-  public KeyValueClient connect() throws DBException {
+  public KeyValueClient connect() {
     Properties properties = getProperties();
     RheaCluster cluster = new RheaCluster();
     cluster.regions = Integer.parseInt(properties.getProperty("rheakv.regions", "1"));
@@ -20,7 +19,7 @@ public final class RheaYcsb extends PeerYcsb {
     boolean batching = Boolean.parseBoolean(properties.getProperty("rheakv.batching", "true"));
     DefaultRheaKVStore store = new DefaultRheaKVStore();
     if (!store.init(cluster.client(keys, batching))) {
-      throw new DBException("RheaKV's client did not start; its log says why");
+      throw new IllegalStateException("RheaKV's client did not start; its log says why");
     }
     return new RheaClient(store);
   }
