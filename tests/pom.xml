@@ -64,6 +64,7 @@
           <!-- The same order on every file system. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
+            <maven.home>${maven.home}</maven.home>
             <quorate.process.attached>true</quorate.process.attached>
             <quorate.process.options>${short.lived.jvm.options} --class-path=${process.class.path} -Dquorate.native.directory=${cli.target}/native -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled</quorate.process.options>
           </systemPropertyVariables>

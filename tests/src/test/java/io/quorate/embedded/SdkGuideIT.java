@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the Java examples of the SDK guide and of the recipes, and runs them twice on one
+ * Compiles the Java examples of the SDK guide, the recipes and the README, and runs them twice on one
  * cluster. An example must print what its comments {@code // prints …} say.
  * {@code build/try-artifacts} runs this class in a project outside the checkout.
  */
@@ -50,6 +50,7 @@ class SdkGuideIT {
       import java.util.*;
       import java.util.concurrent.CompletableFuture;
       import java.util.concurrent.TimeUnit;
+      import java.util.concurrent.atomic.AtomicReference;
       import java.util.concurrent.atomic.LongAdder;
       public class Example%d {
         public static void run(ClientConfig connection, KvClient shared, java.io.PrintStream out) throws Exception {
@@ -68,11 +69,12 @@ class SdkGuideIT {
   static void runExamples(ClientConfig settings, KvClient client, int rounds, Path directory)
       throws Exception {
     Path page = Path.of(System.getProperty("quorate.guide", "../docs/sdk.md"));
-    String pages = Files.readString(page) + Files.readString(page.resolveSibling("recipes.md"));
+    String pages = Files.readString(page)
+        + Files.readString(page.resolveSibling("recipes.md"))
+        + Files.readString(page.resolveSibling("../README.md"));
     List<String> examples =
         EXAMPLE.matcher(pages).results().map(match -> match.group(1)).toList();
     assertThat(examples).hasSizeGreaterThan(20);
-    assertThat(Files.readString(page.resolveSibling("../README.md"))).contains(examples.get(0));
     compile(examples, directory);
     try (URLClassLoader loader = new URLClassLoader(
         new URL[] {directory.toUri().toURL()}, KvClient.class.getClassLoader())) {
@@ -91,28 +93,37 @@ class SdkGuideIT {
     }
   }
 
+  private static String source(String example, int number) {
+    String body = example
+        .replace("System.out", "out")
+        .replaceAll("QuorateClient.connect\\([^)]*\\)", "QuorateClient.open(connection)")
+        .replace("ClientConfig.builder(placement)", "connection.toBuilder()");
+    if (body.contains("void main(")) {
+      // A whole program must have its own imports.
+      return body.replaceFirst("class \\w+", "class Example" + number)
+          .replaceFirst(
+              "main\\([^)]*\\)",
+              "run(io.quorate.client.ClientConfig connection, io.quorate.client.KvClient shared,"
+                  + " java.io.PrintStream out)");
+    }
+    if (body.contains("(user, password)")) {
+      body = LOGIN + body;
+    }
+    if (body.contains("(session") && !body.contains(" session =")) {
+      body = "try (Session session = client.leases().session(60).join()) {\n" + body + "}";
+    }
+    if (!body.contains("QuorateClient client")) {
+      body = "KvClient client = shared; BlockingClient kv = client.blocking();\n" + body;
+    }
+    return CLASS.formatted(number, IMPORT.matcher(body).replaceAll(""));
+  }
+
   private static void compile(List<String> examples, Path directory) throws IOException {
     List<String> arguments =
         new ArrayList<>(List.of("-proc:none", "-cp", System.getProperty("java.class.path")));
     for (int i = 0; i < examples.size(); i++) {
-      String body = examples
-          .get(i)
-          .replace("System.out", "out")
-          .replace("QuorateClient.connect(placement)", "QuorateClient.open(connection)")
-          .replace("ClientConfig.builder(placement)", "connection.toBuilder()");
-      if (body.contains("(user, password)")) {
-        body = LOGIN + body;
-      }
-      if (body.contains("(session") && !body.contains(" session =")) {
-        body = "try (Session session = client.leases().session(60).join()) {\n" + body + "}";
-      }
-      if (!body.contains("QuorateClient client")) {
-        body = "KvClient client = shared; BlockingClient kv = client.blocking();\n" + body;
-      }
-      arguments.add(Files.writeString(
-              directory.resolve("Example" + i + ".java"),
-              CLASS.formatted(i, IMPORT.matcher(body).replaceAll("")))
-          .toString());
+      Path file = directory.resolve("Example" + i + ".java");
+      arguments.add(Files.writeString(file, source(examples.get(i), i)).toString());
     }
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     int result = ToolProvider.getSystemJavaCompiler()

@@ -29,6 +29,7 @@ class DocumentLinksTest {
         root.resolve("README.md"),
         root.resolve("CONTRIBUTING.md"),
         root.resolve("raft/README.md"),
+        root.resolve("examples/README.md"),
         root.resolve("bench/README.md"),
         root.resolve("bench/peers/README.md")));
     try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
