@@ -27,15 +27,19 @@ public final class Bank {
 
   /** Moves the amount, or nothing if the account has less. Returns whether it was moved. */
   public boolean transfer(String from, String to, long amount) {
-    // After a conflict with another transaction the function runs again, so it has no other effects.
-    return client.blocking().transact(tx -> {
-      long available = accounts.in(tx).get(from).orElseThrow();
-      if (available < amount) {
-        return false;
-      }
-      accounts.in(tx).put(from, available - amount);
-      accounts.in(tx).put(to, accounts.in(tx).get(to).orElseThrow() + amount);
-      return true;
-    }).value();
+    // After a conflict with another transaction the function runs again, so it has no other
+    // effects.
+    return client
+        .blocking()
+        .transact(tx -> {
+          long available = accounts.in(tx).get(from).orElseThrow();
+          if (available < amount) {
+            return false;
+          }
+          accounts.in(tx).put(from, available - amount);
+          accounts.in(tx).put(to, accounts.in(tx).get(to).orElseThrow() + amount);
+          return true;
+        })
+        .value();
   }
 }

@@ -24,13 +24,21 @@ public final class Locking {
   public long writeNextReport() {
     // The client keeps the session alive. If this process dies, the lock ends with the session.
     try (Session session = client.leases().session(SESSION_SECONDS).join();
-        Held held =
-            new FairLock(client, LOCK).acquire(session).orTimeout(1, TimeUnit.MINUTES).join()) {
-      long number = 1 + client.blocking().get(LAST_REPORT)
-          .map(last -> Long.parseLong(last.value().toUtf8()))
-          .orElse(0L);
-      // A paused process may have lost its lock without knowing it. The condition refuses its write.
-      boolean written = client.blocking().txn()
+        Held held = new FairLock(client, LOCK)
+            .acquire(session)
+            .orTimeout(1, TimeUnit.MINUTES)
+            .join()) {
+      long number = 1
+          + client
+              .blocking()
+              .get(LAST_REPORT)
+              .map(last -> Long.parseLong(last.value().toUtf8()))
+              .orElse(0L);
+      // A paused process may have lost its lock without knowing it. The condition refuses its
+      // write.
+      boolean written = client
+          .blocking()
+          .txn()
           .when(held.fencingCondition())
           .then(TxnOp.put(LAST_REPORT, Bytes.utf8(Long.toString(number))))
           .commit()

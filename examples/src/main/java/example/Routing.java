@@ -29,7 +29,11 @@ public final class Routing {
     int puts = writeAll();
     if (regions().size() == 1) {
       // A cluster splits its regions by itself when they grow. Here we do not wait for that.
-      client.placement().admin().split(List.of(key(COUNT / 2)), /* scatter= */ false).join();
+      client
+          .placement()
+          .admin()
+          .split(List.of(key(COUNT / 2)), /* scatter= */ false)
+          .join();
     }
     long start = System.nanoTime();
     while (regions().size() == 1) {

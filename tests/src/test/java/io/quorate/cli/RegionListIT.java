@@ -20,19 +20,27 @@ class RegionListIT {
     String pd = " --timeout=60s --pd=" + cluster.pdAddresses();
     quorate("region split k --namespace shop" + pd);
 
-    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(keys(pd))
-        .containsExactly(
-            "[, m)", "[m, ∞)", "shop: [, k)", "shop: [k, ∞)", "reserved for new namespaces"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(keys(pd))
+            .containsExactly(
+                "[, m)", "[m, ∞)", "shop: [, k)", "shop: [k, ∞)", "reserved for new namespaces"));
     assertThat(keys(" --namespace shop" + pd)).noneMatch(keys -> keys.contains("\\x"));
 
     client.namespaces().drop("shop").join();
-    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(keys(pd))
-        .noneMatch(keys -> keys.contains("\\x") || keys.contains("shop")));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() ->
+            assertThat(keys(pd)).noneMatch(keys -> keys.contains("\\x") || keys.contains("shop")));
   }
 
   /** Returns the last column of the list. */
   private static List<String> keys(String options) {
-    return quorate("region list" + options).lines().skip(1).map(line -> line.split(" +", 6)[5]).toList();
+    return quorate("region list" + options)
+        .lines()
+        .skip(1)
+        .map(line -> line.split(" +", 6)[5])
+        .toList();
   }
 
   private static String quorate(String line) {

@@ -21,7 +21,10 @@ class ExamplesIT {
       throws Exception {
     Path log = directory.resolve("log");
     ProcessBuilder script = new ProcessBuilder(
-            "../build/try-artifacts", "--built", "exec:java", "-Dexec.args=" + cluster.pdAddresses())
+            "../build/try-artifacts",
+            "--built",
+            "exec:java",
+            "-Dexec.args=" + cluster.pdAddresses())
         .redirectErrorStream(true)
         .redirectOutput(log.toFile());
     Map<String, String> environment = script.environment();

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the Java examples of the SDK guide, the recipes and the README, and runs them twice on one
- * cluster. An example must print what its comments {@code // prints …} say.
+ * Compiles the Java examples of the SDK guide, the recipes and the README, and runs them twice on
+ * one cluster. An example must print what its comments {@code // prints …} say.
  * {@code build/try-artifacts} runs this class in a project outside the checkout.
  */
 @WithQuorate(splitKeys = {"b", "m"})

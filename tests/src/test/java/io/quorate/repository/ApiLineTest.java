@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
  * (docs/install.md).
  */
 class ApiLineTest {
-  private static final Set<String> UNPUBLISHED = Set.of("bench", "cli", "console", "examples", "server");
+  private static final Set<String> UNPUBLISHED =
+      Set.of("bench", "cli", "console", "examples", "server");
   private static final String API = "Api";
   private static final String INTERNAL = "Internal";
 

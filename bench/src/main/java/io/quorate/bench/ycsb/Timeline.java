@@ -44,6 +44,7 @@ final class Timeline {
   private long measuredSuccesses;
   private double from = Double.POSITIVE_INFINITY;
   private double to;
+  private boolean respondedInWarmup;
 
   /** @param withParts whether each read-modify-write is also added as a read and as an update */
   Timeline(long warmupSeconds, boolean withParts) {
@@ -68,6 +69,9 @@ final class Timeline {
   synchronized void add(String kind, double start, double end, Histogram micros) {
     long count = micros.getTotalCount();
     long operations = weight(kind) * count;
+    if (start <= warmupSeconds) {
+      respondedInWarmup = true;
+    }
     successes.add(new Sample(end, (double) operations));
     if (end - start >= MIN_POINT_SECONDS) {
       points
@@ -156,9 +160,11 @@ final class Timeline {
     if (measured.isEmpty()) {
       throw new IllegalStateException("no operation was measured; let the run last longer");
     }
+    // YCSB's intervals begin with the first response, so they omit a stall before it.
+    double seconds = to - (respondedInWarmup ? from : (double) warmupSeconds);
     StringBuilder text = new StringBuilder()
-        .append(YcsbText.line("OVERALL", "RunTime(ms)", Math.round((to - from) * 1000)))
-        .append(YcsbText.line("OVERALL", "Throughput(ops/sec)", measuredSuccesses / (to - from)));
+        .append(YcsbText.line("OVERALL", "RunTime(ms)", Math.round(seconds * 1000)))
+        .append(YcsbText.line("OVERALL", "Throughput(ops/sec)", measuredSuccesses / seconds));
     measured.forEach((kind, micros) -> {
       text.append(YcsbText.line(kind, "Operations", micros.getTotalCount()))
           .append(YcsbText.line(kind, "AverageLatency(us)", micros.getMean()))

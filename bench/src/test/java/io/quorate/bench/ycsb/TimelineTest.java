@@ -32,6 +32,12 @@ class TimelineTest {
   }
 
   @Test
+  void theTimeBeforeTheFirstResponseCounts() {
+    add("READ", 4, 1000, 100);
+    assertThat(timeline.export(List.of())).contains("RunTime(ms), 4000\n", "(ops/sec), 25.0\n");
+  }
+
+  @Test
   void aReadModifyWriteCountsOnce() {
     add("READ", 1, 1, 10);
     add("UPDATE", 1, 1, 4);

@@ -94,8 +94,8 @@ final class RegionTable {
     }
     int prefix = NamespaceKeys.prefix(namespace).length();
     boolean last = range.isUnbounded() || NamespaceKeys.ofKey(range.end()) != namespace;
-    return (namespace == NamespaceKeys.DEFAULT ? "" : namespaces.get(namespace) + ": ")
-        + "[" + text(range.start(), prefix) + ", " + (last ? "∞" : text(range.end(), prefix)) + ")";
+    return (namespace == NamespaceKeys.DEFAULT ? "" : namespaces.get(namespace) + ": ") + "["
+        + text(range.start(), prefix) + ", " + (last ? "∞" : text(range.end(), prefix)) + ")";
   }
 
   private String text(Bytes stored, int prefix) {

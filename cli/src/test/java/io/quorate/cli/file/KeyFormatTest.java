@@ -193,8 +193,7 @@ class KeyFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"-,-~a,1", "\"---\",-----~a,1", "---,1~a,1", "---,~a,1", "a,1~---,-----"})
+  @ValueSource(strings = {"-,-~a,1", "\"---\",-----~a,1", "---,1~a,1", "---,~a,1", "a,1~---,-----"})
   void dashesThatAreNoRuleAreImported(String rows) throws IOException {
     byte[] file = ("key,value~" + rows).replace("~", "\n").getBytes(StandardCharsets.UTF_8);
     Found found = read(KeyFormat.CSV, file, DEFAULT);
