@@ -55,8 +55,10 @@ final class LeaseQueries {
             keepAlive(tracker, message.getLeaseKeepAlive().getIdsList()));
       case LEASE_TIME_TO_LIVE -> {
         long id = message.getLeaseTimeToLive().getId();
+        // Only the stored record has the ranges in which the keys of the lease are found.
+        LeaseRecord lease = tracker.lease(id) == null ? null : store.leases().home(id);
         response.setLeaseTimeToLive(
-            LeaseMessages.timeToLive(tracker.lease(id), tracker.secondsLeft(id, context.now())));
+            LeaseMessages.timeToLive(lease, tracker.secondsLeft(id, context.now())));
       }
       case LEASE_LIST -> response.setLeaseList(list(tracker, message));
       case LEASE_KEYS ->
