@@ -160,14 +160,17 @@ public final class LeasePeers {
         });
   }
 
+  /** Deletes in the order of the keys, in which watchers also receive the events from etcd. */
   private static CompletableFuture<Long> delete(Transaction body, long lease, List<Bytes> keys) {
-    List<CompletableFuture<Long>> deleted = new ArrayList<>(keys.size());
-    for (Bytes key : keys) {
-      deleted.add(body.range(KeyRange.single(key), HEAD)
-          .thenApply(found -> deleteIfUnder(body, lease, key, found)));
-    }
-    return CompletableFuture.allOf(deleted.toArray(CompletableFuture[]::new))
-        .thenApply(done -> deleted.stream().mapToLong(CompletableFuture::join).sum());
+    List<CompletableFuture<RangeResult>> found =
+        keys.stream().map(key -> body.range(KeyRange.single(key), HEAD)).toList();
+    return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new)).thenApply(done -> {
+      long deleted = 0;
+      for (int i = 0; i < keys.size(); i++) {
+        deleted += deleteIfUnder(body, lease, keys.get(i), found.get(i).join());
+      }
+      return deleted;
+    });
   }
 
   private static long deleteIfUnder(Transaction body, long lease, Bytes key, RangeResult found) {
