@@ -15,7 +15,7 @@ public record Retention(Mode mode, long amount) {
   public enum Mode {
     /** Keeps history by age. */
     PERIODIC,
-    /** Keeps a number of assigned revisions. */
+    /** Keeps at least a number of revisions that changed keys. */
     REVISION,
     /** Compacts only on request. */
     OFF

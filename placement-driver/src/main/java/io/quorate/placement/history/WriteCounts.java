@@ -11,8 +11,8 @@ import java.util.function.IntPredicate;
 
 /**
  * Counts the writes of each namespace from the reports of the stores, for a retention by revisions.
- * The revisions themselves also count the writes of the neighbours. Writes that no report shows,
- * such as those before this leader's term, only keep more history. Not thread-safe.
+ * Revisions are also drawn by the neighbours, and by requests that change no key. Writes that no
+ * report shows, such as those before this leader's term, only keep more history. Not thread-safe.
  */
 public final class WriteCounts {
   /** About this many entries are kept for each namespace. */

@@ -139,10 +139,12 @@ public final class NamespaceGuards {
     NamespaceTable known = table.get();
     shared.keySet().removeIf(known::isDropped);
     long now = System.nanoTime();
-    stats.getNamespacesBuilder().setWritesRevision(dispatch.engine().highestRevision());
+    long revision = dispatch.engine().highestRevision();
+    stats.getNamespacesBuilder().setWritesRevision(revision);
     shared.forEach((id, own) -> {
-      if (own.load().writes() > 0 && known.lastId() > 0) {
-        stats.getNamespacesBuilder().putWrites(id, own.load().writes());
+      long writes = own.load().reportWrites(revision);
+      if (writes > 0) {
+        stats.getNamespacesBuilder().putWrites(id, writes);
       }
       NamespaceReport.Load load = own.load().recent(now);
       if (load.getRequests() > 0) {

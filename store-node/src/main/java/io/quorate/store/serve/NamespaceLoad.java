@@ -21,7 +21,13 @@ public final class NamespaceLoad {
   @GuardedBy("this")
   private NamespaceReport.Load last = NamespaceReport.Load.getDefaultInstance();
 
-  private final LongAdder writes = new LongAdder();
+  /** The writes since the last report, which has promised that they are above a revision. */
+  private record Unreported(long above, LongAdder writes) {}
+
+  private volatile Unreported unreported = new Unreported(0, new LongAdder());
+
+  @GuardedBy("this")
+  private long reportedWrites;
 
   /** Counts a response if its request has changed a key. */
   void countWrite(Request request, Response response) {
@@ -33,8 +39,10 @@ public final class NamespaceLoad {
       default -> false;
     };
     // The first attempt may have been counted, and too low a count only keeps more history.
-    if (wrote && !request.getRepeated()) {
-      writes.increment();
+    Unreported counts = unreported;
+    long revision = Math.max(response.getRevision(), response.getCommit().getCommitRevision());
+    if (wrote && !request.getRepeated() && revision > counts.above()) {
+      counts.writes().increment();
     }
   }
 
@@ -46,8 +54,12 @@ public final class NamespaceLoad {
             || (one.hasTxn() && wrote(one.getTxn())));
   }
 
-  long writes() {
-    return writes.sum();
+  /** Returns the number of writes so far. From now on, only those above the revision count. */
+  synchronized long reportWrites(long revision) {
+    Unreported before = unreported;
+    unreported = new Unreported(revision, new LongAdder());
+    reportedWrites += before.writes().sum();
+    return reportedWrites;
   }
 
   void record(long requestNanos) {

@@ -97,9 +97,7 @@ public final class HistoryHost {
     long compacted = image.marks().compacted();
     works.sample(present);
     NamespaceTable table = image.namespaces().table();
-    if (table.lastId() > 0) {
-      namespaces.count(() -> group.registry().stores().orElse(List.of()), table, present);
-    }
+    namespaces.count(() -> group.registry().stores().orElse(List.of()), table, present);
     if (proposing == 0) {
       Optional<RetentionTracker.Due> due = works.due(image.history(), present, compacted, now);
       if (due.isPresent()) {
@@ -119,19 +117,20 @@ public final class HistoryHost {
   }
 
   /**
-   * Limits a compaction of {@code default} in a cluster with namespaces. Older stores neither
-   * measure it nor count its writes.
+   * Limits a compaction of {@code default} by its own writes. Stores report its size only in a
+   * cluster with namespaces, and older ones not even there.
    */
   @GuardedBy("this")
   private Optional<RetentionTracker.Due> byOwnWrites(
       RetentionTracker.Due due, NamespaceTable table, long compacted) {
-    if (!(due instanceof RetentionTracker.Compaction compaction)
-        || table.lastId() == 0
-        || group.image().featureLevel() < Protocol.NAMESPACE_ISOLATION) {
+    if (!(due instanceof RetentionTracker.Compaction compaction)) {
       return Optional.of(due);
     }
-    long to =
-        namespaces.compactTo(table.find(NamespaceKeys.DEFAULT).orElseThrow(), compaction.to());
+    boolean isMeasured =
+        table.lastId() > 0 && group.image().featureLevel() >= Protocol.NAMESPACE_ISOLATION;
+    long to = isMeasured
+        ? namespaces.compactTo(table.find(NamespaceKeys.DEFAULT).orElseThrow(), compaction.to())
+        : namespaces.keepingWrites(NamespaceKeys.DEFAULT, compaction.to());
     return to > compacted ? Optional.of(new RetentionTracker.Compaction(to)) : Optional.empty();
   }
 

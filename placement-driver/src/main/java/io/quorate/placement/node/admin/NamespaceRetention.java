@@ -110,9 +110,19 @@ final class NamespaceRetention {
     if (byAllWrites <= info.getCompacted() || !hasVersions.test(info)) {
       return 0;
     }
-    return limits(info, ofCluster).retention().mode() == Retention.Mode.REVISION
-        ? Math.min(byAllWrites, writes.compactTo(info.getId()))
-        : byAllWrites;
+    return info.getSettings().hasRetentionMs()
+        ? byAllWrites
+        : keepingWrites(info.getId(), byAllWrites);
+  }
+
+  /**
+   * Lowers the target of a compaction if the cluster retains a number of revisions. As in etcd,
+   * only requests that changed a key count. Lease grants, for example, also draw revisions here.
+   */
+  long keepingWrites(int namespace, long target) {
+    return ofCluster.retention().mode() == Retention.Mode.REVISION
+        ? Math.min(target, writes.compactTo(namespace))
+        : target;
   }
 
   RetentionTracker barriers(int namespace) {
