@@ -25,7 +25,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.21</logback.version>
+    <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <rheakv.version>1.3.15.bugfix</rheakv.version>
     <jetcd.version>0.8.7</jetcd.version>
