@@ -20,6 +20,7 @@ import io.quorate.proto.PlacementServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the caller of a gRPC call by the token in the header {@code token}, which etcd's
@@ -43,6 +44,10 @@ public final class Callers {
    */
   public static final Metadata.Key<String> SERVER_TIME =
       Metadata.Key.of("quorate-server-time", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+  private static final String BEARER = "Bearer ";
 
   private static final Context.Key<Principal> PRINCIPAL = Context.key("quorate-caller");
 
@@ -153,7 +158,7 @@ public final class Callers {
       @Override
       public <Q, A> ServerCall.Listener<Q> interceptCall(
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String token = headers.get(TOKEN);
+        String token = token(headers);
         if (token == null) {
           return start(key, certified(call, certificates), call, headers, next);
         }
@@ -165,6 +170,12 @@ public final class Callers {
         return start(key, verdict.caller(), observedCall, headers, next);
       }
     };
+  }
+
+  /** Accepts the same headers as etcd, and the scheme that HTTP clients put before a token. */
+  private static @Nullable String token(Metadata headers) {
+    String token = headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION);
+    return token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
   }
 
   /**

@@ -205,9 +205,6 @@ class AuthenticationRequiredIT {
           .containsExactly(
               "etcdserverpb.Auth/AuthStatus: OK",
               "etcdserverpb.Auth/Authenticate: INVALID_ARGUMENT",
-              "etcdserverpb.Cluster/MemberList: OK",
-              "etcdserverpb.Maintenance/Alarm: OK",
-              "etcdserverpb.Maintenance/Status: OK",
               "etcdserverpb.Watch/Watch: UNKNOWN",
               "grpc.health.v1.Health/Check: OK",
               "grpc.health.v1.Health/Watch: UNIMPLEMENTED",

@@ -335,7 +335,8 @@ class EtcdAuthIT {
     assertThat(refused.getCreated()).isTrue();
     assertThat(refused.getCanceled()).isTrue();
     assertThat(refused.getWatchId()).isEqualTo(-1);
-    assertThat(refused.getCancelReason()).isEqualTo("etcdserver: permission denied");
+    assertThat(refused.getCancelReason())
+        .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
     stream.onNext(create("a/w7"));
     assertThat(received.next().getCanceled()).isFalse();
     stream.onCompleted();
@@ -491,7 +492,8 @@ class EtcdAuthIT {
           .setCreateRequest(
               WatchCreateRequest.newBuilder().setKey(utf8("b")).setRangeEnd(utf8(end)))
           .build());
-      assertThat(responses.next().getCancelReason()).isEqualTo("etcdserver: permission denied");
+      assertThat(responses.next().getCancelReason())
+          .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
     }
     stream.onCompleted();
     refused(

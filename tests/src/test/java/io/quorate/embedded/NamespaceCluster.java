@@ -15,9 +15,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.Termination;
 import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.etcd.AuthGrpc;
+import io.quorate.proto.etcd.AuthStatusRequest;
 import io.quorate.proto.etcd.AuthenticateRequest;
-import io.quorate.proto.etcd.ClusterGrpc;
-import io.quorate.proto.etcd.MemberListRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -103,10 +102,9 @@ final class NamespaceCluster implements AutoCloseable {
   static void awaitServing(Channel channel) {
     eventually()
         .ignoreException(StatusRuntimeException.class)
-        .until(() -> ClusterGrpc.newBlockingStub(channel)
-                .memberList(MemberListRequest.getDefaultInstance())
-                .getMembersCount()
-            > 0);
+        .until(() -> AuthGrpc.newBlockingStub(channel)
+            .authStatus(AuthStatusRequest.getDefaultInstance())
+            .hasHeader());
   }
 
   ManagedChannel channel(String address) {

@@ -240,6 +240,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   public void userChangePassword(
       AuthUserChangePasswordRequest request,
       StreamObserver<AuthUserChangePasswordResponse> responseObserver) {
+    if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
+      responseObserver.onError(Status.INVALID_ARGUMENT
+          .withDescription("quorate: hashedPassword is not accepted; send the password")
+          .asRuntimeException());
+      return;
+    }
     administer(
         responseObserver,
         call -> call.setChangePassword(request),

@@ -60,12 +60,14 @@ final class EtcdRules {
   }
 
   private Optional<AuthError> ofOthers(Message request) {
-    boolean open = request instanceof MemberListRequest
-        || request instanceof StatusRequest
-        || request instanceof AlarmRequest
-        || request instanceof HealthCheckRequest;
-    if (open) {
+    if (request instanceof HealthCheckRequest) {
       return Optional.empty();
+    }
+    if (request instanceof MemberListRequest
+        || request instanceof StatusRequest
+        || (request instanceof AlarmRequest alarm
+            && alarm.getAction() == AlarmRequest.AlarmAction.GET)) {
+      return access.call();
     }
     // Access checks these further, by the state of the cluster.
     boolean anyUser = request instanceof CompactionRequest

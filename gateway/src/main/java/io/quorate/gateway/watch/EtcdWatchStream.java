@@ -196,7 +196,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     after(admission, now -> {
       if (now.denied().isPresent()) {
         remove(watch);
-        refuse(now.revision(), now.denied().get().text());
+        refuse(now.revision(), WatchRequests.reason(now.denied().get()));
       } else {
         begin(watch, now.revision());
       }

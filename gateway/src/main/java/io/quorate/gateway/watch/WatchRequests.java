@@ -1,12 +1,14 @@
 package io.quorate.gateway.watch;
 
 import com.google.protobuf.ByteString;
+import io.quorate.auth.AuthError;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.gateway.call.EtcdKeys;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * Converts etcd's watch requests to those of the SDK (etcd server/etcdserver/api/v3rpc/watch.go).
@@ -29,11 +31,11 @@ final class WatchRequests {
    * @param doubled whether the stream already has a watch with the requested id
    */
   static String refusal(WatchCreateRequest request, KeyRange range, boolean doubled) {
-    if (range.isEmpty()) {
-      return "mvcc: watcher range is empty";
-    }
     if (request.getStartRevision() < 0) {
       return "etcdserver: mvcc: required revision has been compacted";
+    }
+    if (range.isEmpty()) {
+      return "mvcc: watcher range is empty";
     }
     return request.getWatchId() != 0 && doubled
         ? "mvcc: duplicate watch ID provided on the WatchStream"
@@ -61,5 +63,17 @@ final class WatchRequests {
       options = options.withPrevious();
     }
     return request.getProgressNotify() ? options.withProgressEvery(progress) : options;
+  }
+
+  /**
+   * Returns the reason of a watch that is not permitted. etcd sends the text of a Go error there.
+   * Its Go client compares the whole text to find out that it must log in again.
+   */
+  static String reason(AuthError denied) {
+    StringBuilder code = new StringBuilder();
+    for (String word : denied.status().getCode().name().split("_", -1)) {
+      code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+    }
+    return "rpc error: code = " + code + " desc = " + denied.text();
   }
 }

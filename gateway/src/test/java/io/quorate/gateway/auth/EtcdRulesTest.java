@@ -10,8 +10,11 @@ import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.auth.Role;
 import io.quorate.auth.User;
+import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.auth.Permission;
 import io.quorate.proto.etcd.election.CampaignRequest;
 import io.quorate.proto.etcd.lock.LockRequest;
@@ -52,6 +55,17 @@ class EtcdRulesTest {
         .setKey(ByteString.copyFromUtf8(key))
         .setRangeEnd(ByteString.copyFromUtf8(end))
         .build();
+  }
+
+  @Test
+  void everyUserMaySeeTheClusterButOnlyRootDisarms() {
+    assertThat(rules.refusal(MemberListRequest.getDefaultInstance())).isEmpty();
+    assertThat(rules.refusal(StatusRequest.getDefaultInstance())).isEmpty();
+    assertThat(rules.refusal(AlarmRequest.getDefaultInstance())).isEmpty();
+    assertThat(rules.refusal(AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+            .build()))
+        .contains(AuthError.PERMISSION_DENIED);
   }
 
   private Optional<AuthError> lock(long lease) {

@@ -495,7 +495,7 @@ class TlsIT {
     }
     assertThat(received.next())
         .extracting(WatchResponse::getCanceled, WatchResponse::getCancelReason)
-        .containsExactly(true, DENIED);
+        .containsExactly(true, "rpc error: code = PermissionDenied desc = " + DENIED);
     assertThat(received.next())
         .extracting(WatchResponse::getCreated, WatchResponse::getCanceled)
         .containsExactly(true, false);

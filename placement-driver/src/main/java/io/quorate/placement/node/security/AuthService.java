@@ -275,10 +275,11 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     if (request.hasChangePassword()) {
       String password = request.getChangePassword().getPassword();
       change.getChangePasswordBuilder().clearPassword().clearHashedPassword();
+      // As in etcd, a change to the empty password leaves no hash, so that no login succeeds.
       return hashed(
           namespace,
           call,
-          Optional.of(password),
+          password.isEmpty() ? Optional.empty() : Optional.of(password),
           hash -> change.getChangePasswordBuilder().setHashedPassword(hash),
           change);
     }
