@@ -44,8 +44,8 @@ final class EtcdPages implements HttpPages {
         metrics.flatMap(text -> now(new Page(OK, "text/plain; version=0.0.4", text.get())));
       default ->
         HealthQuestion.ofPage(path, query)
-            .map(
-                question -> health.check(question).thenApply(found -> page(path, question, found)));
+            .map(question ->
+                health.check(question).thenApply(found -> page(path, query, question, found)));
     };
   }
 
@@ -53,11 +53,22 @@ final class EtcdPages implements HttpPages {
     return Optional.of(CompletableFuture.completedFuture(page));
   }
 
-  private static Page page(String path, HealthQuestion question, ProcessHealth found) {
+  private static Page page(
+      String path, Map<String, List<String>> query, HealthQuestion question, ProcessHealth found) {
     String problem = found.problem(question);
     int status = problem.isEmpty() ? OK : UNAVAILABLE;
-    return path.equals("/health")
-        ? new Page(status, JSON, found.toJson(question))
-        : new Page(status, TEXT, problem.isEmpty() ? "ok" : problem);
+    if (path.equals("/health")) {
+      return new Page(status, JSON, found.toJson(question));
+    }
+    if (!problem.isEmpty()) {
+      return new Page(status, TEXT, problem);
+    }
+    StringBuilder text = new StringBuilder();
+    if (query.containsKey("verbose")) {
+      HealthQuestion.checksOfPage(path, query)
+          .ifPresent(checks ->
+              checks.keySet().forEach(name -> text.append("[+]").append(name).append(" ok\n")));
+    }
+    return new Page(status, TEXT, text + "ok\n");
   }
 }

@@ -1,11 +1,14 @@
 package io.quorate.health;
 
 import io.quorate.health.ProcessHealth.Condition;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * What a probe wants to know about a process. Immutable.
@@ -33,6 +36,24 @@ public record HealthQuestion(Set<Condition> failsOn) {
   public static final HealthQuestion CAN_STOP =
       ALIVE.and(Condition.NO_LEADER).and(Condition.NEEDED);
 
+  /**
+   * Those of {@code /readyz} add up to {@link #READY}. A corrupt replica is replaced, so it fails
+   * none.
+   */
+  private static final Map<String, Map<String, HealthQuestion>> CHECKS = Map.of(
+      "/livez",
+      Map.of("serializable_read", ALIVE),
+      "/readyz",
+      Map.of(
+          "data_corruption",
+          ALIVE,
+          "serializable_read",
+          WORKING,
+          "linearizable_read",
+          WORKING.and(Condition.NO_LEADER).and(Condition.KEYS_UNAVAILABLE),
+          "non_learner",
+          ALIVE.and(Condition.STARTING)));
+
   public HealthQuestion {
     failsOn = Set.copyOf(failsOn);
   }
@@ -40,13 +61,38 @@ public record HealthQuestion(Set<Condition> failsOn) {
   /** Returns the question of an HTTP page; empty if the path is no health page. */
   public static Optional<HealthQuestion> ofPage(String path, Map<String, List<String>> query) {
     return switch (path) {
-      case "/livez" -> Optional.of(ALIVE);
       case "/ready" -> Optional.of(STARTED);
-      case "/readyz" -> Optional.of(READY);
       case "/can-stop" -> Optional.of(CAN_STOP);
       case "/health" -> Optional.of(ofEtcdHealth(query));
-      default -> Optional.empty();
+      default -> checksOfPage(path, query).map(checks -> ofAll(checks.values()));
     };
+  }
+
+  /**
+   * Returns the checks of {@code /livez}, {@code /readyz} or a page below them, by etcd's names;
+   * empty for other paths. The first two omit the checks that {@code exclude} names.
+   */
+  public static Optional<NavigableMap<String, HealthQuestion>> checksOfPage(
+      String path, Map<String, List<String>> query) {
+    int slash = path.indexOf('/', 1);
+    NavigableMap<String, HealthQuestion> checks =
+        new TreeMap<>(CHECKS.getOrDefault(slash < 0 ? path : path.substring(0, slash), Map.of()));
+    if (slash >= 0) {
+      checks.keySet().retainAll(Set.of(path.substring(slash + 1)));
+    }
+    if (checks.isEmpty()) {
+      return Optional.empty();
+    }
+    if (slash < 0) {
+      query.getOrDefault("exclude", List.of()).forEach(checks::remove);
+    }
+    return Optional.of(checks);
+  }
+
+  private static HealthQuestion ofAll(Collection<HealthQuestion> questions) {
+    Set<Condition> all = new HashSet<>();
+    questions.forEach(question -> all.addAll(question.failsOn));
+    return new HealthQuestion(all);
   }
 
   /**

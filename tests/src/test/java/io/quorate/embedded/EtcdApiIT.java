@@ -369,11 +369,11 @@ class EtcdApiIT {
   }
 
   @Test
-  void bytesArePaddedBase64() throws Exception {
-    for (String key : List.of("YQ", "YQ=", "_-__", "a")) {
+  void bytesAreBase64() throws Exception {
+    for (String key : List.of("YQ=", "_-+/", "a")) {
       HttpResponse<String> response = request("POST", "/v3/kv/put", "{\"key\":\"" + key + "\"}");
       assertThat(response.statusCode()).as(key).isEqualTo(400);
-      assertThat(response.body()).contains("illegal base64 data at input byte");
+      assertThat(response.body()).contains("invalid value for bytes field key");
     }
   }
 
@@ -413,7 +413,7 @@ class EtcdApiIT {
   @Test
   void theSamePortHasPagesForMonitors() throws Exception {
     assertThat(request("GET", "/version", "").body())
-        .isEqualTo("{\"etcdserver\":\"3.5.24\",\"etcdcluster\":\"3.5.0\"}");
+        .isEqualTo("{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
     assertThat(request("GET", "/health", "").body())
         .isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
     assertThat(request("GET", "/health?serializable=true", "").body())

@@ -28,11 +28,10 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.testing.RawHttp;
 import io.quorate.testing.ReceivedResponses;
-import java.net.URI;
+import io.quorate.testing.TextSocket;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -195,27 +193,30 @@ class LargeRevisionIT {
   }
 
   @Test
-  void jsonClientsReceiveOneLine() throws Exception {
-    HttpRequest request = HttpRequest.newBuilder(
-            URI.create("http://" + cluster.storeAddress(1) + "/v3/watch"))
-        .version(HttpClient.Version.HTTP_1_1)
-        .POST(HttpRequest.BodyPublishers.ofString(
-            JsonFormat.printer().print(create(1, /* fragment= */ false))))
-        .build();
-    try (Stream<String> body = HttpClient.newHttpClient()
-        .send(request, HttpResponse.BodyHandlers.ofLines())
-        .body()) {
-      List<String> lines = body.limit(3).toList();
-      WatchResponse.Builder response = WatchResponse.newBuilder();
-      JsonFormat.parser()
-          .merge(
-              JsonParser.parseString(lines.get(1))
-                  .getAsJsonObject()
-                  .get("result")
-                  .toString(),
-              response);
-      assertWholeRevision(response.build());
-      assertThat(lines.get(2)).contains("\"mod_revision\":\"" + after + "\"");
+  void httpClientsReceiveOneChunk() throws Exception {
+    String request = JsonFormat.printer().print(create(1, /* fragment= */ false));
+    try (RawHttp http =
+        RawHttp.send(cluster.storeAddress(1), "POST", "/v3/watch", Map.of(), request)) {
+      assertThat(http.nextChunk()).contains("\"created\":true");
+      assertWholeRevisionAndNext(http.nextChunk(), http.nextChunk());
     }
+  }
+
+  @Test
+  void webSocketClientsReceiveOneMessage() throws Exception {
+    try (TextSocket socket = TextSocket.open(
+        HttpClient.newHttpClient(), cluster.storeAddress(1) + "/v3/watch", Map.of(), List.of())) {
+      socket.send(JsonFormat.printer().print(create(1, /* fragment= */ false)));
+      assertThat(socket.next().orElseThrow()).contains("\"created\":true");
+      assertWholeRevisionAndNext(socket.next().orElseThrow(), socket.next().orElseThrow());
+    }
+  }
+
+  private static void assertWholeRevisionAndNext(String large, String next) throws Exception {
+    WatchResponse.Builder response = WatchResponse.newBuilder();
+    JsonFormat.parser()
+        .merge(JsonParser.parseString(large).getAsJsonObject().get("result").toString(), response);
+    assertWholeRevision(response.build());
+    assertThat(next).contains("\"mod_revision\":\"" + after + "\"");
   }
 }

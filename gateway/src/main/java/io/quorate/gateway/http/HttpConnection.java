@@ -1,6 +1,8 @@
 package io.quorate.gateway.http;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -20,7 +22,6 @@ import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
 import io.quorate.client.transport.ChannelFutures;
 import io.quorate.concurrent.Futures;
 import io.quorate.memory.RequestMemory;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -40,7 +41,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
 
   /** A request, copied from the transport's buffers. */
   private record Waiting(
-      HttpMethod method, QueryStringDecoder target, HttpHeaders headers, String body) {
+      HttpMethod method, QueryStringDecoder target, HttpHeaders headers, ByteString body) {
     String path() {
       return target.path();
     }
@@ -86,7 +87,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         request.method(),
         new QueryStringDecoder(request.uri()),
         request.headers(),
-        request.content().toString(StandardCharsets.UTF_8)));
+        UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(request.content()))));
     next(ctx);
   }
 
@@ -108,6 +109,9 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         json ? JsonRoutes.ofEtcd().find(request.path()) : Optional.empty();
     if (method.isEmpty()) {
       page(ctx, request);
+    } else if (request.method().equals(HttpMethod.GET)
+        && WebSocketHandshake.isRequested(ctx, request.headers())) {
+      upgrade(ctx, request, method.get());
     } else if (!request.method().equals(HttpMethod.POST)) {
       respond(
           ctx,
@@ -116,12 +120,34 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
           HttpErrors.body(Status.UNIMPLEMENTED.withDescription("Method Not Allowed"))
               .toString());
     } else {
-      JsonCall started =
-          new JsonCall(ctx, method.get(), memory.pool(RequestMemory.Part.ANSWERS), () -> done(ctx));
-      call = started;
-      started.start(
-          services, request.headers(), request.body(), BodyLimits.of(memory).values());
+      post(ctx, request, method.get());
     }
+  }
+
+  private void post(
+      ChannelHandlerContext ctx, Waiting request, MethodDescriptor<Message, Object> method) {
+    boolean streams = !method.getType().serverSendsOneMessage();
+    JsonCall posted = new JsonCall(
+        ctx, services, method, memory, new HttpResponseWriter(ctx, streams, () -> done(ctx)));
+    call = posted;
+    posted.run(request.headers(), request.body());
+  }
+
+  private void upgrade(
+      ChannelHandlerContext ctx, Waiting request, MethodDescriptor<Message, Object> method) {
+    Optional<String> fault = WebSocketHandshake.fault(request.headers());
+    if (fault.isPresent()) {
+      respond(
+          ctx,
+          HttpResponseStatus.BAD_REQUEST,
+          JSON,
+          HttpErrors.body(Status.INVALID_ARGUMENT.withDescription(fault.get())).toString());
+      return;
+    }
+    new WebSocketHandshake(BodyLimits.of(memory)).accept(ctx, request.headers());
+    new WebSocketConnection(
+            services, method, WebSocketHandshake.callHeaders(request.headers()), memory)
+        .replace(ctx);
   }
 
   private void page(ChannelHandlerContext ctx, Waiting request) {

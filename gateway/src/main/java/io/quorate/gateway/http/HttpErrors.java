@@ -39,10 +39,11 @@ final class HttpErrors {
     return body;
   }
 
-  /** Returns the last line of a failed stream. */
+  /** Returns the last line of a failed stream, with the fields of etcd 3.4 and of 3.6. */
   static JsonObject line(Status status) {
     HttpResponseStatus http = status(status);
     JsonObject error = new JsonObject();
+    error.addProperty("code", status.getCode().value());
     error.addProperty("grpc_code", status.getCode().value());
     error.addProperty("http_code", http.code());
     error.addProperty("message", text(status));

@@ -1,6 +1,7 @@
 package io.quorate.gateway.http;
 
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufHolder;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts for the memory of the bodies of one HTTP connection: requests from their first byte
- * until the response, responses until they are written. Owned by its connection and runs on its
- * event loop.
+ * until the response, responses and WebSocket frames until they are written. Owned by its
+ * connection and runs on its event loop.
  */
 final class HttpMemoryHandler extends ChannelDuplexHandler {
   private final RequestMemory memory;
@@ -80,7 +81,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     ChannelPromise written = promise;
-    if (message instanceof HttpContent content && content.content().isReadable()) {
+    if (message instanceof ByteBufHolder content && content.content().isReadable()) {
       int bytes = content.content().readableBytes();
       responseMemory.add(bytes);
       written = promise.unvoid();

@@ -1,8 +1,5 @@
 package io.quorate.gateway.http;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonStreamParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -14,97 +11,94 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.client.transport.ChannelFutures;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.large.LargeMessage;
-import io.quorate.gateway.large.MessagePart;
 import io.quorate.memory.MemoryPool;
-import java.util.ArrayList;
+import io.quorate.memory.RequestMemory;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One method call by JSON, with grpc-gateway's format as in etcd. Field names are those of the
  * .proto files, bytes are base64, 64-bit numbers are strings, and fields with default values are
- * omitted. A stream consists of lines {@code {"result": …}}. Owned by its {@link HttpConnection}
+ * omitted. Each response of a stream has the form {@code {"result": …}}. Owned by its connection
  * and runs on its event loop.
  */
 final class JsonCall {
-  private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
   private static final String RESULT_START = "{\"result\":";
-  private static final String RESULT_END = "}\n";
+  private static final String RESULT_END = "}";
 
   private final ChannelHandlerContext http;
+  private final Channel services;
   private final MethodDescriptor<Message, Object> method;
+  private final int maxValues;
+
+  /** Counts a response until it is converted to text. */
   private final MemoryPool responses;
-  private final Runnable done;
+
+  private final ResponseWriter writer;
   private @Nullable ClientCall<Message, Object> call;
   private @Nullable Object single;
   /** Whether a large response is being written, and the status that has arrived meanwhile. */
   private boolean writingLarge;
 
   private @Nullable Status pendingStatus;
-  private boolean started;
   private boolean awaitingDemand;
   private boolean over;
 
-  /**
-   * Creates a call.
-   *
-   * @param responses counts a response until it is converted to text
-   * @param done called when the response is written
-   */
   JsonCall(
       ChannelHandlerContext http,
+      Channel services,
       MethodDescriptor<Message, Object> method,
-      MemoryPool responses,
-      Runnable done) {
-    this.responses = responses;
+      RequestMemory memory,
+      ResponseWriter writer) {
     this.http = http;
+    this.services = services;
     this.method = method;
-    this.done = done;
+    this.maxValues = BodyLimits.of(memory).values();
+    this.responses = memory.pool(RequestMemory.Part.ANSWERS);
+    this.writer = writer;
   }
 
   private boolean streams() {
     return !method.getType().serverSendsOneMessage();
   }
 
+  boolean takesOneRequest() {
+    return method.getType().clientSendsOneMessage();
+  }
+
+  /** Calls the method with the requests in a body, and no others. */
+  void run(HttpHeaders headers, ByteString body) {
+    List<Message> requests = read(body);
+    if (!over) {
+      open(headers, () -> {});
+    }
+    if (call != null) {
+      requests.forEach(call::sendMessage);
+      call.halfClose();
+    }
+  }
+
   /**
-   * Calls the method.
+   * Calls the method without a request yet.
    *
-   * @param sent headers of the request
-   * @param body one JSON message, or empty for an empty message; if the method accepts a stream,
-   *     several messages in a row
+   * @param onReady called when {@link #isReady} may have become true
    */
-  void start(Channel services, HttpHeaders sent, String body, int maxValues) {
-    List<Message> requests;
+  void open(HttpHeaders sent, Runnable onReady) {
     RequestMetadata headers;
     try {
       headers = RequestMetadata.of(sent);
-      requests = read(body, maxValues);
-    } catch (InvalidProtocolBufferException
-        | JsonParseException
-        | IllegalArgumentException unreadable) {
-      finish(Status.INVALID_ARGUMENT.withDescription(String.valueOf(unreadable.getMessage())));
+    } catch (IllegalArgumentException unreadable) {
+      refuse(unreadable);
       return;
     }
     CallOptions options = headers
@@ -113,69 +107,43 @@ final class JsonCall {
         .orElse(CallOptions.DEFAULT);
     ClientCall<Message, Object> started = services.newCall(method, options);
     call = started;
-    started.start(new Listener(), headers.metadata());
+    started.start(new Listener(onReady), headers.metadata());
     started.request(streams() ? 1 : 2);
-    requests.forEach(started::sendMessage);
-    started.halfClose();
   }
 
-  private List<Message> read(String body, int maxValues) throws InvalidProtocolBufferException {
-    List<Message> requests = new ArrayList<>();
-    if (countValues(body) > maxValues) {
-      throw new JsonParseException("more than " + maxValues + " values in the body");
-    }
-    // The parser reports an empty body as a truncated value.
-    JsonStreamParser values = new JsonStreamParser(body.isBlank() ? "null" : body);
-    while (values.hasNext()) {
-      JsonElement value = values.next();
-      if (value.isJsonNull()) {
-        continue;
-      }
-      Message.Builder request = prototype().newBuilderForType();
-      Base64Fields.check(value, request.getDescriptorForType());
-      PARSER.merge(value.toString(), request);
-      requests.add(request.build());
-    }
-    boolean one = method.getType().clientSendsOneMessage();
-    if (one && requests.isEmpty()) {
-      requests.add(prototype());
-    }
-    if (one && requests.size() > 1) {
-      throw new JsonParseException("more than one request in the body");
-    }
-    return requests;
+  /** Returns whether the service has taken all requests, and waits for another. */
+  boolean isReady() {
+    return call != null && !over && pendingStatus == null && call.isReady();
   }
 
-  /**
-   * Counts the values inside objects and arrays: each that is not empty has one more than commas.
-   */
-  private static int countValues(String body) {
-    int values = 0;
-    boolean isQuoted = false;
-    boolean isOpened = false;
-    for (int i = 0; i < body.length(); i++) {
-      char c = body.charAt(i);
-      if (isQuoted) {
-        isQuoted = c != '"';
-        i += c == '\\' ? 1 : 0;
-      } else if (!Character.isWhitespace(c)) {
-        boolean isFirst = isOpened && c != ']' && c != '}';
-        values += isFirst || c == ',' ? 1 : 0;
-        isOpened = c == '[' || c == '{';
-        isQuoted = c == '"';
-      }
-    }
-    return values;
+  /** Sends further requests of an open call. */
+  void send(ByteString body) {
+    read(body).forEach(Objects.requireNonNull(call)::sendMessage);
   }
 
-  private Message prototype() {
+  /** Ends the call and returns no request if one of them is invalid. */
+  private List<Message> read(ByteString body) {
     var marshaller = (PrototypeMarshaller<Message>) method.getRequestMarshaller();
-    return Objects.requireNonNull(marshaller.getMessagePrototype());
+    Message prototype = Objects.requireNonNull(marshaller.getMessagePrototype());
+    try {
+      return takesOneRequest()
+          ? List.of(JsonRequests.first(body, prototype, maxValues))
+          : JsonRequests.all(body, prototype, maxValues);
+    } catch (IllegalArgumentException unreadable) {
+      refuse(unreadable);
+      return List.of();
+    }
+  }
+
+  private void refuse(IllegalArgumentException unreadable) {
+    finish(Status.INVALID_ARGUMENT.withDescription(unreadable.getMessage()));
+    if (call != null) {
+      call.cancel("a request is invalid", null);
+    }
   }
 
   /** Continues when the connection is writable again. */
   void onWritable() {
-
     if (awaitingDemand && call != null) {
       awaitingDemand = false;
       call.request(1);
@@ -194,7 +162,12 @@ final class JsonCall {
 
   /** Passes responses from the service's threads to the connection's event loop. */
   private final class Listener extends ClientCall.Listener<Object> {
+    private final Runnable onReady;
     private long unconverted;
+
+    Listener(Runnable onReady) {
+      this.onReady = onReady;
+    }
 
     @Override
     public void onMessage(Object message) {
@@ -205,6 +178,13 @@ final class JsonCall {
         responses.add(unconverted);
       }
       http.executor().execute(() -> received(message));
+    }
+
+    @Override
+    public void onReady() {
+      if (!takesOneRequest()) {
+        http.executor().execute(onReady);
+      }
     }
 
     @Override
@@ -225,20 +205,14 @@ final class JsonCall {
       if (message instanceof LargeMessage large) {
         large.close();
       }
-      return;
-    }
-    if (!streams()) {
+    } else if (!streams()) {
       single = message;
-      return;
-    }
-    if (message instanceof LargeMessage large) {
+    } else if (message instanceof LargeMessage large) {
       writeLarge(large, RESULT_START, RESULT_END);
-      return;
+    } else {
+      writer.write(RESULT_START + print((Message) message) + RESULT_END);
+      requestNext();
     }
-    begin();
-    ChannelFutures.ignore(http.writeAndFlush(
-        new DefaultHttpContent(text(RESULT_START + print((Message) message) + RESULT_END))));
-    requestNext();
   }
 
   private void requestNext() {
@@ -249,26 +223,10 @@ final class JsonCall {
     }
   }
 
-  /** Writes a large response between two texts. The complete text is never in memory. */
   private void writeLarge(LargeMessage message, String before, String after) {
-    begin();
     writingLarge = true;
-    if (!before.isEmpty()) {
-      ChannelFutures.ignore(http.write(new DefaultHttpContent(text(before))));
-    }
-    LargeJson json = new LargeJson();
-    Supplier<ByteString> next = () -> {
-      List<MessagePart> parts = message.next();
-      boolean last = !message.hasNext();
-      return ByteString.copyFromUtf8(json.text(parts, last) + (last ? after : ""));
-    };
     Futures.onComplete(
-        PartWriter.write(
-            message,
-            next,
-            http.executor(),
-            bytes -> http.writeAndFlush(new DefaultHttpContent(bytes))),
-        (written, failure) -> wroteLarge(failure));
+        writer.write(message, before, after), (written, failure) -> wroteLarge(failure));
   }
 
   private void wroteLarge(@Nullable Throwable failure) {
@@ -283,47 +241,27 @@ final class JsonCall {
     }
   }
 
-  private void begin() {
-    if (!started) {
-      started = true;
-      HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-      head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-      head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-      ChannelFutures.ignore(http.write(head));
-    }
-  }
-
   private void finish(Status status) {
     if (over) {
       return;
     }
-    if (single instanceof LargeMessage large) {
-      single = null;
+    Object response = single;
+    single = null;
+    if (response instanceof LargeMessage large) {
       if (status.isOk()) {
         writeLarge(large, "", "");
       } else {
         large.close();
       }
+    } else if (response != null && status.isOk()) {
+      writer.write(print((Message) response));
     }
     if (writingLarge) {
-      pendingStatus = status;
-      return;
-    }
-    over = true;
-
-    if (started) {
-      if (!status.isOk()) {
-        ChannelFutures.ignore(
-            http.write(new DefaultHttpContent(text(HttpErrors.line(status) + "\n"))));
-      }
-      ChannelFutures.ignore(http.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
-    } else if (!status.isOk()) {
-      whole(HttpErrors.status(status), HttpErrors.body(status).toString());
+      pendingStatus = Objects.requireNonNullElse(pendingStatus, status);
     } else {
-      whole(HttpResponseStatus.OK, single == null ? "" : print((Message) single));
-      single = null;
+      over = true;
+      writer.end(status);
     }
-    done.run();
   }
 
   static String print(Message message) {
@@ -332,18 +270,5 @@ final class JsonCall {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  private void whole(HttpResponseStatus status, String json) {
-    ByteBuf body = text(json);
-    DefaultFullHttpResponse response =
-        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
-    response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
-    ChannelFutures.ignore(http.writeAndFlush(response));
-  }
-
-  private ByteBuf text(String text) {
-    return ByteBufUtil.writeUtf8(http.alloc(), text);
   }
 }

@@ -13,12 +13,15 @@ import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.election.ElectionGrpc;
 import io.quorate.proto.etcd.lock.LockGrpc;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Maps HTTP paths to methods (the http options in etcd api/etcdserverpb/rpc.proto). Immutable. */
 final class JsonRoutes {
-  private static final String ROOT = "/v3";
+  /** etcd still serves the prefix of version 3.3. */
+  private static final List<String> ROOTS = List.of("/v3", "/v3beta");
+
   private static final JsonRoutes ETCD = etcd();
 
   private final Map<String, MethodDescriptor<Message, Object>> byPath = new HashMap<>();
@@ -122,7 +125,9 @@ final class JsonRoutes {
   }
 
   private JsonRoutes add(ServiceDescriptor service, Map<String, String> methods) {
-    methods.forEach((path, name) -> byPath.put(ROOT + path, method(service, name)));
+    for (String root : ROOTS) {
+      methods.forEach((path, name) -> byPath.put(root + path, method(service, name)));
+    }
     return this;
   }
 

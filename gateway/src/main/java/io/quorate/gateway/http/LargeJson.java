@@ -1,11 +1,14 @@
 package io.quorate.gateway.http;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.MessagePart;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the parts of a large message to one JSON text. Pure. Not thread-safe. */
@@ -17,6 +20,17 @@ final class LargeJson {
   }
 
   private final Deque<Level> levels = new ArrayDeque<>();
+
+  /** Returns a source of the message's text between two texts, which reads a part at each call. */
+  static Supplier<ByteString> parts(LargeMessage message, String before, String after) {
+    LargeJson json = new LargeJson();
+    return () -> {
+      String start = json.levels.isEmpty() ? before : "";
+      List<MessagePart> parts = message.next();
+      boolean last = !message.hasNext();
+      return ByteString.copyFromUtf8(start + json.text(parts, last) + (last ? after : ""));
+    };
+  }
 
   /**
    * Returns the next part of the text.

@@ -41,6 +41,44 @@ final class PartWriter {
     return written.whenCompleteAsync((done, failure) -> message.close(), loop);
   }
 
+  /**
+   * Returns the number of bytes that {@link #write} would write, and rewinds the message. Closes
+   * the message if that fails.
+   *
+   * @return completes on {@code loop}
+   */
+  static CompletableFuture<Long> measure(
+      LargeMessage message, Supplier<ByteString> next, Executor loop) {
+    CompletableFuture<Long> size = new CompletableFuture<>();
+    measureNext(message, next, 0, size);
+    return size.whenCompleteAsync(
+        (bytes, failure) -> {
+          if (failure == null) {
+            message.rewind();
+          } else {
+            message.close();
+          }
+        },
+        loop);
+  }
+
+  /** Each part is a task of its own, so that other messages get their turn. */
+  private static void measureNext(
+      LargeMessage message, Supplier<ByteString> next, long before, CompletableFuture<Long> size) {
+    Futures.onComplete(
+        CompletableFuture.completedFuture(next)
+            .thenApplyAsync(bytes -> before + bytes.get().size(), message.executor()),
+        (sum, failure) -> {
+          if (failure != null) {
+            size.completeExceptionally(failure);
+          } else if (message.hasNext()) {
+            measureNext(message, next, sum, size);
+          } else {
+            size.complete(sum);
+          }
+        });
+  }
+
   private static void writeNext(
       LargeMessage message,
       Supplier<ByteString> next,

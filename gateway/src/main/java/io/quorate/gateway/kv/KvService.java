@@ -249,7 +249,13 @@ public final class KvService extends KVGrpc.KVImplBase {
                 "quorate: a streamed range supports only ascending key order and no revision filters; use Range")
             .asRuntimeException();
       }
-      new RangeStream(client, headers, keys, options, call, new StreamMemory(memory)).begin();
+      if (keys.isEmpty()) {
+        // No page would be read, and so no revision would be known or checked.
+        UnaryResponder.send(
+            new Wrapped(responseObserver), () -> small(keys, options, AnswerMemory.UNLIMITED));
+      } else {
+        new RangeStream(client, headers, keys, options, call, new StreamMemory(memory)).begin();
+      }
     } catch (RuntimeException refused) {
       responseObserver.onError(EtcdErrors.of(refused));
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One protobuf message of up to 2 GiB that is built and read in parts. Its first parts stay in
- * memory, and the others go to a temporary file. Built by one thread at a time, then read once.
+ * memory, and the others go to a temporary file. Built by one thread at a time, then read.
  * {@link #close} is thread-safe and does not block. Methods that store or read parts block on disk
  * I/O, so callers run them on {@link #executor}.
  */
@@ -218,6 +218,11 @@ public final class LargeMessage implements AutoCloseable {
     }
     countInTransit(bytes);
     return next;
+  }
+
+  /** Lets {@link #next} start with the first part again. */
+  public void rewind() {
+    nextPart = 0;
   }
 
   private void countInTransit(long bytes) {

@@ -57,7 +57,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** Version of etcd whose behaviour this service follows. Clients choose their requests by it. */
-  public static final String VERSION = "3.5.24";
+  public static final String VERSION = "3.5.30";
 
   /** Version of etcd's API that all members support. */
   public static final String CLUSTER_VERSION = "3.5.0";
