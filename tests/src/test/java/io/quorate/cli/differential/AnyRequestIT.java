@@ -1,0 +1,151 @@
+package io.quorate.cli.differential;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.cli.Launcher;
+import io.quorate.cli.differential.ServerPair.Finding;
+import io.quorate.concurrent.TokenBucket;
+import io.quorate.testing.EtcdProcess;
+import io.quorate.testing.FreeBase;
+import io.quorate.testing.RawHttp;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends drawn calls of all of etcd's methods to etcd and to a cluster with five regions, by gRPC,
+ * JSON and WebSocket, as root, as a limited user and without a login. Status, error text, responses
+ * and resulting data must agree, except as {@link Differences} lists.
+ *
+ * <p>Each round starts from the same state and has a seed of its own. Properties, all with the
+ * prefix {@code quorate.differential.}: {@code seconds}, the first {@code seed}, the {@code rate}
+ * of calls per second, and the {@code launcher} of another build.
+ */
+@Timeout(value = 1, unit = TimeUnit.DAYS)
+class AnyRequestIT {
+  private static final String PROPERTY = "quorate.differential.";
+  private static final int CALLS_OF_ROUND = 300;
+
+  @TempDir
+  private Path directory;
+
+  private final TokenBucket pace = new TokenBucket(Integer.getInteger(PROPERTY + "rate", 25), 50);
+
+  /** The first finding of each kind. */
+  private final Map<String, String> findings = new LinkedHashMap<>();
+
+  private final Map<String, Integer> callsByStatus = new TreeMap<>();
+
+  @Test
+  void getsTheAnswerOfEtcd() throws Exception {
+    Optional<Path> program = EtcdProcess.installed();
+    assumeTrue(program.isPresent(), "no etcd here: run build/etcd fetch");
+    int port = FreeBase.port();
+    Process cluster = startCluster(port);
+    try (EtcdProcess etcd = EtcdProcess.start(
+        program.get(),
+        directory,
+        List.of(port + 6, port + 7),
+        "--bcrypt-cost=4",
+        "--auth-token-ttl=86400",
+        "--unsafe-no-fsync")) {
+      boolean basic = !isReference(program.get(), etcd);
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .until(() -> !cluster.isAlive() || log().contains("ready"));
+      assertThat(cluster.isAlive()).as(log()).isTrue();
+      try (ServerPair servers = new ServerPair(etcd.address(), "127.0.0.1:" + port)) {
+        run(servers, basic);
+      }
+    } finally {
+      cluster.destroyForcibly().onExit().join();
+      System.out.println("calls by status: " + callsByStatus);
+    }
+    assertThat(findings.values()).isEmpty();
+    assertThat(callsByStatus).containsKeys("OK", "INVALID_ARGUMENT");
+  }
+
+  /** Debian builds etcd 3.5 with the JSON gateway of 3.6, which accepts base64 without padding. */
+  private static boolean isReference(Path program, EtcdProcess etcd) throws IOException {
+    String version = EtcdProcess.version(program);
+    try (RawHttp unpadded =
+        RawHttp.send(etcd.address(), "POST", "/v3/kv/range", Map.of(), "{\"key\":\"YQ\"}")) {
+      if (version.equals("3.5.30") && unpadded.status() == 200) {
+        return true;
+      }
+    }
+    System.err.println("etcd " + version + " is not the reference of build/etcd:"
+        + " only root's basic calls by gRPC are compared");
+    return false;
+  }
+
+  private Process startCluster(int port) throws IOException {
+    Path key = Files.writeString(directory.resolve("cluster.key"), "0123456789".repeat(4));
+    ProcessBuilder builder = new ProcessBuilder(
+            System.getProperty(PROPERTY + "launcher", Path.of("..", "quorate").toString()),
+            "dev",
+            "--port=" + port,
+            "--data-dir=" + directory.resolve("cluster"),
+            "--cluster-key=" + key,
+            "--split-keys=" + DrawnCalls.SPLIT_KEYS,
+            "--console=false",
+            "--memory=1GiB")
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve("cluster.log").toFile());
+    if (System.getProperty(PROPERTY + "launcher") == null) {
+      builder.environment().putAll(Launcher.quickStart());
+    }
+    return builder.start();
+  }
+
+  private String log() throws IOException {
+    return new String(Files.readAllBytes(directory.resolve("cluster.log")), UTF_8);
+  }
+
+  private void run(ServerPair servers, boolean basic) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong(PROPERTY + "seconds", 60));
+    long seed = Long.getLong(PROPERTY + "seed", 1);
+    do {
+      DrawnCalls calls = new DrawnCalls(seed, servers.reset(), basic);
+      for (int step = 0;
+          step < CALLS_OF_ROUND && servers.canContinue() && System.nanoTime() - end < 0;
+          step++) {
+        compare(servers, calls, seed, step);
+        TimeUnit.NANOSECONDS.sleep(pace.reserve(1, System.nanoTime()));
+      }
+      seed++;
+    } while (System.nanoTime() - end < 0);
+    System.out.println("next seed: " + seed);
+  }
+
+  private void compare(ServerPair servers, DrawnCalls calls, long seed, int step) {
+    Call call = calls.next();
+    try {
+      servers
+          .compare(call)
+          .ifPresent(outcome -> callsByStatus.merge(outcome.code.name(), 1, Integer::sum));
+      for (String page : calls.pages()) {
+        servers.comparePage(page);
+      }
+    } catch (Finding finding) {
+      String text = "FINDING %s\n  seed %d, step %d: %s"
+          .formatted(finding.getMessage(), seed, step, Finding.cut(call));
+      if (findings.putIfAbsent(finding.kind, text) == null) {
+        System.out.println(text);
+      }
+    }
+  }
+}
