@@ -859,8 +859,10 @@ class EtcdErrorsIT {
             () -> auth(channel).authenticate(login("alice", "wrong")))
         .evaluate();
     WatchCreateRequest.Builder forbidden = WatchCreateRequest.newBuilder().setKey(utf8("b"));
-    assertThat(refusalToWatch(alice, forbidden)).isEqualTo(denied);
-    assertThat(refusalToWatch(with("none"), forbidden)).isEqualTo(noToken);
+    assertThat(refusalToWatch(alice, forbidden))
+        .isEqualTo("rpc error: code = PermissionDenied desc = " + denied);
+    assertThat(refusalToWatch(with("none"), forbidden))
+        .isEqualTo("rpc error: code = Unauthenticated desc = " + noToken);
   }
 
   // ------------------------------------------------------------------ the end

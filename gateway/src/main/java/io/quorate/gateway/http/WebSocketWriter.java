@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
@@ -12,8 +13,11 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.TextWebSocket
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.quorate.client.transport.ChannelFutures;
+import io.quorate.concurrent.Futures;
 import io.quorate.gateway.large.LargeMessage;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class WebSocketWriter implements ResponseWriter {
   /** Time in which a client must read the last frames. */
-  private static final int CLOSE_SECONDS_MAX = 30;
+  private static final long CLOSE_MILLIS_MAX = 30_000;
+
+  /** A client that is still sending would get a reset, and could lose the last frames. */
+  private static final long LINGER_MILLIS = 500;
 
   private final ChannelHandlerContext socket;
   private final boolean streams;
   private boolean continues;
   private boolean writingPong;
-  private byte @Nullable [] unansweredPing;
+  private byte @Nullable [] pendingPing;
   private boolean closing;
 
   WebSocketWriter(ChannelHandlerContext socket, boolean streams) {
@@ -49,15 +56,19 @@ final class WebSocketWriter implements ResponseWriter {
         message,
         LargeJson.parts(message, before, after),
         socket.executor(),
-        bytes -> socket.writeAndFlush(fragment(bytes, !message.hasNext())));
+        bytes -> writeFragment(bytes, !message.hasNext()));
   }
 
-  private WebSocketFrame fragment(ByteBuf bytes, boolean last) {
+  private ChannelFuture writeFragment(ByteBuf bytes, boolean last) {
+    if (closing) {
+      bytes.release();
+      return socket.newFailedFuture(new ClosedChannelException());
+    }
     WebSocketFrame frame = continues
         ? new ContinuationWebSocketFrame(last, 0, bytes)
         : new TextWebSocketFrame(last, 0, bytes);
     continues = !last;
-    return frame;
+    return socket.writeAndFlush(frame);
   }
 
   @Override
@@ -71,15 +82,15 @@ final class WebSocketWriter implements ResponseWriter {
   /** Answers a ping. While a pong waits for the client to read, only the latest ping is kept. */
   void pong(byte[] ping) {
     if (writingPong) {
-      unansweredPing = ping;
+      pendingPing = ping;
       return;
     }
     writingPong = true;
     ChannelFutures.ignore(socket
         .writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(ping)))
         .addListener(written -> {
-          byte[] next = unansweredPing;
-          unansweredPing = null;
+          byte[] next = pendingPing;
+          pendingPing = null;
           writingPong = false;
           if (next != null && !closing) {
             pong(next);
@@ -87,19 +98,20 @@ final class WebSocketWriter implements ResponseWriter {
         }));
   }
 
-  /** Sends the last frame, and closes the connection when it is written. */
+  /** Sends the last frame, and closes the connection shortly after it is written. */
   void close(WebSocketCloseStatus status) {
     if (closing) {
       return;
     }
     closing = true;
-    var limit = socket
-        .executor()
-        .schedule(() -> ChannelFutures.ignore(socket.close()), CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    socket.channel().config().setAutoRead(true);
+    Runnable disconnect = () -> ChannelFutures.ignore(socket.close());
+    Future<?> limit =
+        socket.executor().schedule(disconnect, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     ChannelFutures.ignore(
         socket.writeAndFlush(new CloseWebSocketFrame(status)).addListener(written -> {
           limit.cancel(/* mayInterruptIfRunning= */ false);
-          ChannelFutures.ignore(socket.close());
+          Futures.schedule(socket.executor(), disconnect, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }));
   }
 

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -202,7 +203,7 @@ class WebSocketTest {
   }
 
   @Test
-  void aCloseIsAnswered() {
+  void aCloseIsConfirmed() {
     send(new CloseWebSocketFrame());
     assertClosed(WebSocketCloseStatus.NORMAL_CLOSURE);
   }
@@ -219,6 +220,8 @@ class WebSocketTest {
 
   private void assertClosed(WebSocketCloseStatus status) {
     assertThat(received()).containsExactly("close " + status.code());
+    connection.advanceTimeBy(1, TimeUnit.SECONDS);
+    connection.runPendingTasks();
     assertThat(connection.isOpen()).isFalse();
   }
 

@@ -50,7 +50,7 @@ class AnyRequestIT {
   private final Map<String, Integer> callsByStatus = new TreeMap<>();
 
   @Test
-  void getsTheAnswerOfEtcd() throws Exception {
+  void getsTheSameResponseAsFromEtcd() throws Exception {
     Optional<Path> program = EtcdProcess.installed();
     assumeTrue(program.isPresent(), "no etcd here: run build/etcd fetch");
     int port = FreeBase.port();
@@ -65,7 +65,7 @@ class AnyRequestIT {
       boolean basic = !isReference(program.get(), etcd);
       await()
           .atMost(Duration.ofMinutes(3))
-          .until(() -> !cluster.isAlive() || log().contains("ready"));
+          .until(() -> !cluster.isAlive() || log().contains("; ready"));
       assertThat(cluster.isAlive()).as(log()).isTrue();
       try (ServerPair servers = new ServerPair(etcd.address(), "127.0.0.1:" + port)) {
         run(servers, basic);
