@@ -4,6 +4,7 @@ import io.quorate.api.Internal;
 import io.quorate.proto.AuthRole;
 import io.quorate.proto.AuthRules;
 import io.quorate.proto.AuthUser;
+import io.quorate.proto.etcd.auth.Permission;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -38,6 +39,11 @@ public record AuthImage(
   private static final int ENTRY_BYTES = 8;
   private static final int HASH_CHARS = 60;
   private static final int USER_BYTES = ENTRY_BYTES + HASH_CHARS;
+  private static final long COPIES = 3;
+  private static final int USER_HEAP = 800;
+  private static final int GRANT_HEAP = 250;
+  private static final int ROLE_HEAP = 650;
+  private static final int PERMISSION_HEAP = 700;
 
   public AuthImage {
     users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
@@ -82,6 +88,29 @@ public record AuthImage(
       bytes += role.permissions().stream()
           .mapToLong(one -> ENTRY_BYTES + one.getSerializedSize())
           .sum();
+    }
+    return bytes;
+  }
+
+  /**
+   * Estimates the heap that these rules take in a server. It has three copies: those of PD, of the
+   * gateway and of the store. The last two also cache the ranges of each role.
+   */
+  public long heapBytes() {
+    long bytes = 0;
+    for (User user : users.values()) {
+      bytes += USER_HEAP
+          + COPIES * user.name().length()
+          + Math.max(0, user.passwordHash().length() - HASH_CHARS);
+      for (String role : user.roles()) {
+        bytes += GRANT_HEAP + COPIES * role.length();
+      }
+    }
+    for (Role role : roles.values()) {
+      bytes += ROLE_HEAP + COPIES * role.name().length();
+      for (Permission one : role.permissions()) {
+        bytes += PERMISSION_HEAP + (COPIES + 2) * one.getSerializedSize();
+      }
     }
     return bytes;
   }

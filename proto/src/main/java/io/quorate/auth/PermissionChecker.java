@@ -7,15 +7,16 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RangeSet;
 import io.quorate.proto.etcd.auth.Permission;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * Checks the permissions of principals against one {@link AuthImage} (etcd server/auth/store.go,
- * isOpPermitted; range_perm_cache.go). Thread-safe. Caches the permitted ranges of each user.
+ * isOpPermitted; range_perm_cache.go). Thread-safe. Caches the permitted ranges of each role.
  *
  * @hidden
  */
@@ -27,13 +28,76 @@ public final class PermissionChecker {
   private static final Bytes FIRST_KEY = Bytes.wrap(new byte[1]);
 
   private final AuthImage image;
-  private final Map<String, Reach> reaches = new ConcurrentHashMap<>();
+  private final Map<String, Granted> byRole = new ConcurrentHashMap<>();
 
-  /** The ranges that a user may read, write, and read or write. */
-  private record Reach(RangeSet read, RangeSet write, RangeSet any) {}
+  /** The revision at which each user has last lost a permission to read, or was added. */
+  private final Map<String, Long> losses;
+
+  /** The ranges that a role may read and write. */
+  private record Granted(RangeSet read, RangeSet write) {}
 
   public PermissionChecker(AuthImage image) {
+    this(image, Map.of());
+  }
+
+  private PermissionChecker(AuthImage image, Map<String, Long> losses) {
     this.image = image;
+    this.losses = losses;
+  }
+
+  /**
+   * Returns the checker of a later image. It knows which users have lost a permission to read since
+   * the first checker of this chain, and keeps nothing else of the earlier ones.
+   */
+  public PermissionChecker followedBy(AuthImage later) {
+    PermissionChecker next = new PermissionChecker(later, new HashMap<>());
+    Map<String, List<KeyRange>> withdrawn = new HashMap<>();
+    for (User user : later.users().values()) {
+      User before = image.users().get(user.name());
+      if (before == null || !next.keepsReads(this, before, user, withdrawn)) {
+        next.losses.put(user.name(), later.revision());
+      } else if (losses.containsKey(user.name())) {
+        next.losses.put(user.name(), losses.get(user.name()));
+      }
+    }
+    return next;
+  }
+
+  /** @param withdrawn caches what each role could read before, and can no longer */
+  private boolean keepsReads(
+      PermissionChecker earlier, User before, User now, Map<String, List<KeyRange>> withdrawn) {
+    if (now.isRoot() || before.isRoot()) {
+      return now.isRoot();
+    }
+    for (String role : before.roles()) {
+      List<KeyRange> doubtful = now.roles().contains(role)
+          ? withdrawn.computeIfAbsent(role, name -> withdrawn(earlier, name))
+          : earlier.granted(role).read().ranges();
+      if (!doubtful.isEmpty()
+          && !doubtful.stream().allMatch(reach(now, /* writes= */ false)::covers)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private List<KeyRange> withdrawn(PermissionChecker earlier, String role) {
+    return Objects.equals(earlier.image.roles().get(role), image.roles().get(role))
+        ? List.of()
+        : earlier.granted(role).read().ranges().stream()
+            .filter(keys -> !granted(role).read().covers(keys))
+            .toList();
+  }
+
+  /**
+   * Returns the latest revision at which the principal may have lost a permission to read; 0 if it
+   * has all.
+   */
+  long lastLoss(Principal principal) {
+    if (refusal(principal).isPresent()) {
+      return image.revision();
+    }
+    return isRoot(principal) ? 0 : losses.getOrDefault(principal.name(), 0L);
   }
 
   public AuthImage image() {
@@ -79,8 +143,7 @@ public final class PermissionChecker {
     if (refusal.isPresent() || isRoot(principal) || range.isEmpty()) {
       return refusal;
     }
-    Reach reach = reach(principal);
-    return (writes ? reach.write() : reach.read())
+    return reach(principal, writes)
             .covers(range.start().isEmpty() ? KeyRange.of(FIRST_KEY, range.end()) : range)
         ? Optional.empty()
         : Optional.of(AuthError.PERMISSION_DENIED);
@@ -94,8 +157,7 @@ public final class PermissionChecker {
     if (isRoot(principal)) {
       return List.of();
     }
-    Reach reach = reach(principal);
-    return (writes ? reach.write() : reach.read()).gapsFrom(FIRST_KEY);
+    return reach(principal, writes).gapsFrom(FIRST_KEY);
   }
 
   /**
@@ -103,9 +165,12 @@ public final class PermissionChecker {
    * principals that {@link #refusal} accepts.
    */
   public Optional<KeyRange> firstAccessible(Principal principal, KeyRange range) {
-    return isRoot(principal)
-        ? Optional.of(range)
-        : Optional.ofNullable(reach(principal).any().first(range)).map(range::intersect);
+    if (isRoot(principal)) {
+      return Optional.of(range);
+    }
+    List<RangeSet> both = new ArrayList<>(reach(principal, /* writes= */ false).parts());
+    both.addAll(reach(principal, /* writes= */ true).parts());
+    return new Reach(both).first(range);
   }
 
   /**
@@ -113,25 +178,21 @@ public final class PermissionChecker {
    * {@link #refusal} accepts.
    */
   public boolean mayWriteWithin(Principal principal, KeyRange range) {
-    return isRoot(principal) || reach(principal).write().overlaps(range);
+    return isRoot(principal) || reach(principal, /* writes= */ true).overlaps(range);
   }
 
-  /**
-   * Returns whether the principal may still read everything that it could read by earlier rules.
-   */
-  boolean keepsReadsOf(PermissionChecker earlier, Principal principal) {
-    if (earlier.refusal(principal).isPresent()) {
-      return true;
-    }
-    if (refusal(principal).isPresent() || (earlier.isRoot(principal) && !isRoot(principal))) {
-      return false;
-    }
-    return forbidden(principal, /* writes= */ false).stream()
-        .noneMatch(keys -> earlier.reach(principal).read().overlaps(keys));
+  private Reach reach(Principal principal, boolean writes) {
+    User user = image.users().get(principal.name());
+    return user == null ? new Reach(List.of()) : reach(user, writes);
   }
 
-  private Reach reach(Principal principal) {
-    return reaches.computeIfAbsent(principal.name(), this::reach);
+  private Reach reach(User user, boolean writes) {
+    List<RangeSet> parts = new ArrayList<>(user.roles().size());
+    for (String role : user.roles()) {
+      Granted granted = granted(role);
+      parts.add(writes ? granted.write() : granted.read());
+    }
+    return new Reach(parts);
   }
 
   /** Returns why the principal may not send requests that require root; empty if it may. */
@@ -146,7 +207,7 @@ public final class PermissionChecker {
    * Returns whether the principal has all permissions. Only for principals that {@link #refusal}
    * does not reject.
    */
-  private boolean isRoot(Principal principal) {
+  boolean isRoot(Principal principal) {
     if (isUnchecked(principal)) {
       return true;
     }
@@ -162,22 +223,16 @@ public final class PermissionChecker {
     return principal.isSystem() || (!image.enabled() && principal.namespace() == 0);
   }
 
-  private Reach reach(String name) {
-    List<KeyRange> read = new ArrayList<>();
-    List<KeyRange> write = new ArrayList<>();
-    User user = image.users().get(name);
-    if (user != null) {
-      for (String role : user.roles()) {
-        Role known = image.roles().get(role);
-        if (known != null) {
-          known.permissions().forEach(each -> add(each, read, write));
-        }
+  private Granted granted(String role) {
+    return byRole.computeIfAbsent(role, name -> {
+      List<KeyRange> read = new ArrayList<>();
+      List<KeyRange> write = new ArrayList<>();
+      Role known = image.roles().get(name);
+      if (known != null) {
+        known.permissions().forEach(each -> add(each, read, write));
       }
-    }
-    return new Reach(
-        RangeSet.of(read),
-        RangeSet.of(write),
-        RangeSet.of(Stream.concat(read.stream(), write.stream()).toList()));
+      return new Granted(RangeSet.of(read), RangeSet.of(write));
+    });
   }
 
   private static void add(Permission permission, List<KeyRange> read, List<KeyRange> write) {

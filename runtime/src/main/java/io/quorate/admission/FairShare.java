@@ -18,6 +18,11 @@ public final class FairShare {
 
   private FairShare() {}
 
+  /** Returns the part of a limit that no tenant gets. */
+  public static long reserve(long limit) {
+    return limit / RESERVE_PARTS;
+  }
+
   /**
    * Returns how much more a tenant may take; negative if it holds more than its share.
    *
@@ -25,7 +30,7 @@ public final class FairShare {
    * @param held by this tenant
    */
   public static long available(long limit, long used, long held) {
-    long free = limit - limit / RESERVE_PARTS - used;
+    long free = limit - reserve(limit) - used;
     // The greatest x with held + x <= HELD_PER_FREE * (free - x), without an overflow.
     return free - Math.floorDiv(free + held + HELD_PER_FREE, HELD_PER_FREE + 1);
   }

@@ -1,13 +1,17 @@
 package io.quorate.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.FairShare;
 import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,15 @@ public final class MemoryPool {
 
   private record Waiting(long bytes, CompletableFuture<Void> granted) {}
 
+  private enum Kind {
+    /** Has a fixed limit. */
+    FIXED,
+    /** A {@link #share}. */
+    SHARE,
+    /** A {@link #lastingShare}. */
+    LASTING_SHARE
+  }
+
   private final String name;
   private final long limit;
   private final long largest;
@@ -32,8 +45,10 @@ public final class MemoryPool {
   /** The pool above this one. It is never called under this one's lock. */
   private final @Nullable MemoryPool whole;
 
-  /** Whether this is a {@link #shrinkingShare}. */
-  private final boolean shrinks;
+  private final Kind kind;
+
+  /** The shares of this pool whose reservations wait. Their room grows when others release. */
+  private final Set<MemoryPool> waitingShares = ConcurrentHashMap.newKeySet();
 
   /** Common to a pool and its shares. */
   private final LongAdder refusals;
@@ -41,8 +56,11 @@ public final class MemoryPool {
   @GuardedBy("this")
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private long used;
+  /** Written under the lock. Shares read it without, so that no thread holds two locks. */
+  private final AtomicLong used = new AtomicLong();
+
+  /** The part of {@link #used} that still waits for the pool above. */
+  private final AtomicLong unconfirmed = new AtomicLong();
 
   @GuardedBy("this")
   private boolean everContended;
@@ -58,7 +76,7 @@ public final class MemoryPool {
    * @param timeout how long a reservation may wait
    */
   public MemoryPool(String name, long limit, Duration timeout) {
-    this(name, limit, limit, timeout, null, /* shrinks= */ false, new LongAdder());
+    this(name, limit, limit, timeout, null, Kind.FIXED, new LongAdder());
   }
 
   /**
@@ -66,8 +84,7 @@ public final class MemoryPool {
    * pool is at most half full, and nothing else is granted until it ends.
    */
   static MemoryPool overdrawing(String name, long limit, long largest, Duration timeout) {
-    return new MemoryPool(
-        name, limit, largest, timeout, null, /* shrinks= */ false, new LongAdder());
+    return new MemoryPool(name, limit, largest, timeout, null, Kind.FIXED, new LongAdder());
   }
 
   private MemoryPool(
@@ -76,7 +93,7 @@ public final class MemoryPool {
       long largest,
       Duration timeout,
       @Nullable MemoryPool whole,
-      boolean shrinks,
+      Kind kind,
       LongAdder refusals) {
     if (limit < 1) {
       throw new IllegalArgumentException("the memory pool " + name + " needs a limit above 0");
@@ -86,39 +103,69 @@ public final class MemoryPool {
     this.largest = largest;
     this.timeout = timeout;
     this.whole = whole;
-    this.shrinks = shrinks;
+    this.kind = kind;
     this.refusals = refusals;
   }
 
   /** Returns a pool that takes its bytes from this one, up to a limit of its own. */
   public MemoryPool child(String childName, long childLimit) {
     long most = Math.min(childLimit, limit);
-    return new MemoryPool(
-        childName, most, most, timeout, this, /* shrinks= */ false, new LongAdder());
+    return new MemoryPool(childName, most, most, timeout, this, Kind.FIXED, new LongAdder());
   }
 
   /**
-   * Returns a pool that takes its bytes from this one, and grants no more once it has half of them.
-   * Its further reservations wait in a queue of their own, so they do not delay those of others.
+   * Returns the pool of one tenant, which takes its bytes from this one by the rule of
+   * {@link FairShare}. Its further reservations wait in a queue of their own, so they do not delay
+   * those of others. One large reservation may exceed the share, since any request must fit.
    */
   MemoryPool share() {
-    return new MemoryPool(
-        name, (limit + 1) / 2, largest, timeout, this, /* shrinks= */ false, refusals);
+    return new MemoryPool(name, shareLimit(), largest, timeout, this, Kind.SHARE, refusals);
   }
 
-  /**
-   * Returns a share for memory that is held indefinitely. It must leave as much free as it holds,
-   * so any number of such shares leave some for the next one.
-   */
-  MemoryPool shrinkingShare() {
-    long half = (limit + 1) / 2;
-    return new MemoryPool(name, half, half, timeout, this, /* shrinks= */ true, refusals);
+  /** Returns a share for memory that is held indefinitely. Nothing exceeds it. */
+  MemoryPool lastingShare() {
+    return new MemoryPool(
+        name, shareLimit(), shareLimit(), timeout, this, Kind.LASTING_SHARE, refusals);
+  }
+
+  private long shareLimit() {
+    return Math.max(1, FairShare.available(limit, 0, 0));
+  }
+
+  /** Returns what this pool's own limit, or its share of every pool above, still allows. */
+  private long available() {
+    long own = used();
+    long least = limit - own;
+    if (kind != Kind.FIXED) {
+      for (MemoryPool above = whole; above != null; above = above.whole) {
+        least = Math.min(
+            least, FairShare.available(above.limit, above.used() + unconfirmed.get(), own));
+      }
+    }
+    return least;
   }
 
   /** A large reservation does not need an empty pool, which small ones would never leave. */
   @GuardedBy("this")
   private boolean fits(long bytes) {
-    return bytes <= limit - used || (largest > limit && bytes <= largest && used <= limit / 2);
+    if (bytes <= available()) {
+      return true;
+    }
+    return bytes <= largest
+        && switch (kind) {
+          case FIXED -> largest > limit && used() <= limit / 2;
+          case SHARE -> used() == 0 || (bytes > limit / 8 && used() <= limit / 4);
+          case LASTING_SHARE -> false;
+        };
+  }
+
+  /** Counts a reservation that may still have to wait for the pool above. */
+  @GuardedBy("this")
+  private void take(long bytes) {
+    used.addAndGet(bytes);
+    if (whole != null) {
+      unconfirmed.addAndGet(bytes);
+    }
   }
 
   /** Creates a pool without a limit, for processes that have no budget. */
@@ -139,8 +186,8 @@ public final class MemoryPool {
     return largest;
   }
 
-  public synchronized long used() {
-    return used;
+  public long used() {
+    return used.get();
   }
 
   /**
@@ -148,12 +195,7 @@ public final class MemoryPool {
    * one is exceeded.
    */
   public long free() {
-    long own = used();
-    if (whole == null) {
-      return limit - own;
-    }
-    long above = whole.free();
-    return Math.min(limit - own, shrinks ? Math.floorDiv(above - own, 2) : above);
+    return whole == null ? available() : Math.min(available(), whole.free());
   }
 
   /** Returns the number of failed reservations since the start. */
@@ -185,7 +227,7 @@ public final class MemoryPool {
 
   /** Returns whether the limit is reached. */
   public boolean isFull() {
-    return used() >= limit || (whole != null && whole.isFull());
+    return (used() > 0 && available() <= 0) || (whole != null && whole.isFull());
   }
 
   /**
@@ -217,13 +259,12 @@ public final class MemoryPool {
    * @param passes whether to take precedence over waiting reservations
    */
   public boolean tryTake(long bytes, boolean passes) {
-    boolean leavesTooLittle = shrinks && bytes > free();
     synchronized (this) {
-      if (leavesTooLittle || !fits(bytes) || (!passes && !waiting.isEmpty())) {
+      if (!fits(bytes) || (!passes && !waiting.isEmpty())) {
         recordContention();
         return false;
       }
-      used += bytes;
+      used.addAndGet(bytes);
     }
     if (whole == null || whole.tryTake(bytes, passes)) {
       return true;
@@ -250,6 +291,7 @@ public final class MemoryPool {
     }
     return reserveOwn(bytes, maxWait)
         .thenCompose(own -> from.reserve(bytes, maxWait).whenComplete((granted, failure) -> {
+          unconfirmed.addAndGet(-bytes);
           if (failure != null) {
             releaseOwn(bytes);
           }
@@ -260,7 +302,7 @@ public final class MemoryPool {
     Waiting next = new Waiting(bytes, new CompletableFuture<>());
     synchronized (this) {
       if (waiting.isEmpty() && fits(bytes)) {
-        used += bytes;
+        take(bytes);
         return CompletableFuture.completedFuture(null);
       }
       if (bytes > largest || waiting.size() >= WAITING_MAX || maxWait.isZero()) {
@@ -269,6 +311,13 @@ public final class MemoryPool {
         return CompletableFuture.failedFuture(exhausted());
       }
       waiting.add(next);
+      if (kind != Kind.FIXED && whole != null) {
+        whole.waitingShares.add(this);
+      }
+    }
+    if (kind != Kind.FIXED) {
+      // The pool above may have released memory before it knew of this wait.
+      grantWaiting(0);
     }
     CompletableFuture<Void> late = new CompletableFuture<>();
     Futures.ignore(late.completeOnTimeout(null, maxWait.toNanos(), TimeUnit.NANOSECONDS)
@@ -296,7 +345,7 @@ public final class MemoryPool {
    */
   public void add(long bytes) {
     synchronized (this) {
-      used += bytes;
+      used.addAndGet(bytes);
     }
     if (whole != null) {
       whole.add(bytes);
@@ -315,10 +364,20 @@ public final class MemoryPool {
     if (bytes == 0) {
       return;
     }
+    grantWaiting(bytes);
+    if (!waitingShares.isEmpty()) {
+      waitingShares.forEach(share -> share.grantWaiting(0));
+    }
+  }
+
+  private void grantWaiting(long released) {
     List<Waiting> granted;
     synchronized (this) {
-      used -= bytes;
+      used.addAndGet(-released);
       granted = grant();
+      if (whole != null && waiting.isEmpty() && !whole.waitingShares.isEmpty()) {
+        whole.waitingShares.remove(this);
+      }
     }
     // Outside the lock: the continuation of a reservation may be slow, or release memory itself.
     granted.forEach(next -> next.granted().complete(null));
@@ -332,7 +391,7 @@ public final class MemoryPool {
     List<Waiting> granted = new ArrayList<>();
     for (Waiting next = waiting.peek(); next != null && fits(next.bytes()); next = waiting.peek()) {
       waiting.remove();
-      used += next.bytes();
+      take(next.bytes());
       granted.add(next);
     }
     return granted;

@@ -1,5 +1,6 @@
 package io.quorate.memory;
 
+import io.quorate.admission.FairShare;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The accounts of one process, by kind, namespace and client. Each {@link Part} has a fixed share,
@@ -76,6 +78,15 @@ public final class RequestMemory {
     LOCKS("locks"),
     /** The objects of open gRPC calls on the client ports, without their messages. */
     OPEN_CALLS("open calls"),
+    /** The objects of connections on the client ports. */
+    CONNECTIONS("connections"),
+    /**
+     * Small responses of etcd's API that their connections have not written yet. They are in direct
+     * buffers and need no reservation, since each open call has only one.
+     */
+    SMALL_RESPONSES("small responses"),
+    /** Region replicas. No request creates one, so the limit refuses nothing. */
+    REPLICAS("replicas"),
     /**
      * Events that connections of the SDK have not written yet. They are in direct buffers, so they
      * have a limit of their own.
@@ -110,6 +121,9 @@ public final class RequestMemory {
    * @param limit of the account, for all namespaces
    */
   public record Holding(int namespace, String account, long bytes, long limit) {}
+
+  /** Null unless these are the shares of a namespace. */
+  private final @Nullable RequestMemory ofProcess;
 
   private final long bytes;
   private final Duration timeout;
@@ -156,6 +170,7 @@ public final class RequestMemory {
       throw new IllegalArgumentException(
           "the memory for requests must be at least " + LEAST_BYTES + " bytes, not " + bytes);
     }
+    this.ofProcess = null;
     this.bytes = bytes;
     this.timeout = timeout;
     this.spool = spool;
@@ -171,14 +186,16 @@ public final class RequestMemory {
   }
 
   /**
-   * No kind can exclude the others. Watches and leases leave an eighth to the open calls, and all
-   * three leave a sixteenth to the locks.
+   * No kind can exclude the others. Watches leave 1/32 to the leases, both leave 3/32 to calls and
+   * connections, and all of them leave 1/16 to the locks.
    */
   private void divideState(long heap) {
     long eighth = state.limit() / 8;
     MemoryPool besideLocks = state.child("watches, leases and calls", state.limit() - eighth / 2);
-    MemoryPool lasting = besideLocks.child("watches and leases", besideLocks.limit() - eighth);
-    MemoryPool watches = lasting.child("watches", 6 * eighth);
+    MemoryPool lasting =
+        besideLocks.child("watches and leases", besideLocks.limit() - eighth / 4 * 3);
+    MemoryPool watches = lasting.child("watches", lasting.limit() - eighth / 4);
+
     for (State kind : State.values()) {
       states.put(
           kind,
@@ -187,7 +204,9 @@ public final class RequestMemory {
             case REGION_WATCHES -> watches.child(kind.label(), bytes / 4 * 3);
             case LEASES -> lasting.child(kind.label(), 6 * eighth);
             case LOCKS -> state.child(kind.label(), 2 * MemoryBudget.lockBytes(heap));
-            case OPEN_CALLS -> besideLocks.child(kind.label(), 6 * eighth);
+            case OPEN_CALLS, CONNECTIONS -> besideLocks.child(kind.label(), 6 * eighth);
+            case SMALL_RESPONSES -> new MemoryPool(kind.label(), state.limit(), timeout);
+            case REPLICAS -> new MemoryPool(kind.label(), state.limit() / 3 * 2, timeout);
             case WATCH_MESSAGES -> new MemoryPool(kind.label(), bytes / 2, timeout);
             case ARRIVING_MESSAGES, SPOOLED_MESSAGES ->
               new MemoryPool(kind.label(), bytes / 4, timeout);
@@ -196,6 +215,7 @@ public final class RequestMemory {
   }
 
   private RequestMemory(RequestMemory whole) {
+    this.ofProcess = whole;
     this.bytes = whole.bytes;
     this.timeout = whole.timeout;
     this.spool = whole.spool.share();
@@ -205,16 +225,31 @@ public final class RequestMemory {
         kind,
         switch (kind) {
           case WATCH_MESSAGES, ARRIVING_MESSAGES, SPOOLED_MESSAGES -> pool.share();
-          case ETCD_WATCHES, REGION_WATCHES, LEASES, LOCKS, OPEN_CALLS -> pool.shrinkingShare();
+          case ETCD_WATCHES,
+              REGION_WATCHES,
+              LEASES,
+              LOCKS,
+              OPEN_CALLS,
+              CONNECTIONS,
+              SMALL_RESPONSES,
+              REPLICAS -> pool.lastingShare();
         }));
   }
 
   /**
-   * Returns the memory that a namespace may use: at most half of each account and of the spool, and
-   * all for {@code default}.
+   * Returns the memory that a namespace may use: its {@link FairShare} of each account and of the
+   * spool, and all for {@code default}.
    */
   public RequestMemory of(int namespace) {
+    if (ofProcess != null) {
+      return ofProcess.of(namespace);
+    }
     return namespace == 0 ? this : shares.computeIfAbsent(namespace, id -> new RequestMemory(this));
+  }
+
+  /** Returns whether these are the shares of a namespace other than {@code default}. */
+  public boolean isOfTenant() {
+    return ofProcess != null;
   }
 
   /**

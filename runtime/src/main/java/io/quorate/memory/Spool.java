@@ -1,6 +1,7 @@
 package io.quorate.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.FairShare;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -58,9 +59,9 @@ public final class Spool {
     return in(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  /** Returns a spool that takes up to half of this one. */
+  /** Returns the {@link FairShare} of one tenant. */
   Spool share() {
-    return new Spool(directory, limit / 2, this);
+    return new Spool(directory, FairShare.available(limit, 0, 0), this);
   }
 
   /** Returns a new, empty file. The caller must close it. */
@@ -71,7 +72,7 @@ public final class Spool {
   /** Returns a new, empty queue. All queues together take at most half of this spool. */
   public synchronized SpoolQueue newQueue() {
     if (blocks == null) {
-      blocks = new SpoolBlocks(share());
+      blocks = new SpoolBlocks(new Spool(directory, limit / 2, this));
     }
     return new SpoolQueue(writer, blocks);
   }
@@ -94,7 +95,10 @@ public final class Spool {
     if (whole != null) {
       whole.reserve(bytes);
     }
-    long allowed = Math.min(limit, directory.toFile().getUsableSpace());
+    long own = used.get();
+    long share =
+        whole == null ? limit : own + FairShare.available(whole.limit, whole.used() - bytes, own);
+    long allowed = Math.min(Math.min(limit, share), directory.toFile().getUsableSpace());
     if (used.addAndGet(bytes) > allowed) {
       release(bytes);
       throw new IOException("temporary files in " + directory + " would exceed " + allowed

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.memory.RequestMemory.Part;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -86,6 +87,23 @@ class MemoryPoolTest {
     flood.release(40);
     assertThat(waiting).isCompleted();
     assertThat(whole.used()).isEqualTo(90);
+  }
+
+  @Test
+  void aShareGrowsWhenOthersRelease() {
+    MemoryPool whole = new MemoryPool("test", 1600, Duration.ofHours(1));
+    MemoryPool first = whole.share();
+    MemoryPool second = whole.share();
+    assertThat(first.tryReserve(1100)).isTrue();
+    assertThat(second.tryReserve(300)).isTrue();
+
+    List<CompletableFuture<Void>> waiting =
+        Stream.generate(() -> second.reserve(100)).limit(20).toList();
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    first.release(1100);
+
+    assertThat(waiting).filteredOn(CompletableFuture::isDone).hasSize(8);
+    assertThat(whole.used()).isEqualTo(1100);
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.quorate.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
+import io.quorate.admission.FairShare;
 import io.quorate.memory.RequestMemory.Holding;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.RequestMemory.State;
@@ -28,10 +30,10 @@ class RequestMemoryTest {
 
   @Test
   void allKindsOfStateTogetherStayWithinTheirLimitAndEachGetsSome() {
-    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(STATE / 8 * 6);
+    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(STATE / 16 * 13);
     assertThat(fill(memory.pool(State.REGION_WATCHES))).isZero();
-    assertThat(fill(memory.pool(State.LEASES))).isEqualTo(STATE / 16);
-    assertThat(fill(memory.pool(State.OPEN_CALLS))).isEqualTo(STATE / 8);
+    assertThat(fill(memory.pool(State.LEASES))).isEqualTo(STATE / 32);
+    assertThat(fill(memory.pool(State.OPEN_CALLS))).isEqualTo(STATE / 32 * 3);
     assertThat(fill(memory.pool(State.LOCKS))).isEqualTo(STATE / 16);
 
     assertThat(memory.state().free()).isZero();
@@ -41,10 +43,22 @@ class RequestMemoryTest {
   @Test
   void tenantsThatTakeAllTheyCanLeaveSomeForTheOthers() {
     long limit = memory.pool(State.ETCD_WATCHES).limit();
+    long free = limit - FairShare.reserve(limit);
     for (int tenant = 1; tenant <= 5; tenant++) {
-      assertThat(fill(memory.of(tenant).pool(State.ETCD_WATCHES))).isEqualTo(limit >> tenant);
+      long granted = fill(memory.of(tenant).pool(State.ETCD_WATCHES));
+      assertThat(granted).isCloseTo(free / 4 * 3, within(1024L));
+      free -= granted;
     }
-    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(limit >> 5);
+    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(FairShare.reserve(limit) + free);
+  }
+
+  @Test
+  void tenantsWithEveryKindOfMemoryLeaveSomeOfEachToTheOperator() {
+    for (int tenant = 1; tenant <= 8; tenant++) {
+      memory.of(tenant).pools().forEach(RequestMemoryTest::fill);
+    }
+
+    assertThat(memory.pools()).allMatch(pool -> pool.free() >= 128 << 10);
   }
 
   @Test

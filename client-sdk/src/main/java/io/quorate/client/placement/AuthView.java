@@ -85,32 +85,31 @@ public final class AuthView {
     if (running != null && now - running.sinceNanos() < AuthLease.VALID.toNanos() / 2) {
       return running.response();
     }
-    CompletableFuture<PermissionChecker> response = current.get().thenCompose(state -> {
+    CompletableFuture<AuthImage> response = current.get().thenCompose(state -> {
       Held known = held;
       return known != null && known.permissionChecker().image().revision() >= state.authRevision()
-          ? CompletableFuture.completedFuture(known.permissionChecker())
+          ? CompletableFuture.completedFuture(known.permissionChecker().image())
           : known == null && state.authRevision() == 0
-              ? CompletableFuture.completedFuture(new PermissionChecker(AuthImage.EMPTY))
-              : auth.rules().thenApply(PermissionChecker::new);
+              ? CompletableFuture.completedFuture(AuthImage.EMPTY)
+              : auth.rules();
     });
-    CompletableFuture<PermissionChecker> kept =
-        response.thenApply(permissionChecker -> keep(permissionChecker, now));
+    CompletableFuture<PermissionChecker> kept = response.thenApply(image -> keep(image, now));
+
     pendingFetch = new PendingFetch(now, kept);
     return kept;
   }
 
-  private synchronized PermissionChecker keep(
-      PermissionChecker permissionChecker, long requestedNanos) {
+  private synchronized PermissionChecker keep(AuthImage image, long requestedNanos) {
     Held known = held;
-    if (known == null
-        || known.permissionChecker().image().revision()
-            < permissionChecker.image().revision()
-        || (known.permissionChecker().image().revision()
-                == permissionChecker.image().revision()
-            && known.requestedNanos() < requestedNanos)) {
-      held = new Held(permissionChecker, requestedNanos);
-      return permissionChecker;
+    if (known == null) {
+      known = new Held(new PermissionChecker(image), requestedNanos);
+    } else if (known.permissionChecker().image().revision() < image.revision()) {
+      known = new Held(known.permissionChecker().followedBy(image), requestedNanos);
+    } else if (known.permissionChecker().image().revision() == image.revision()
+        && known.requestedNanos() < requestedNanos) {
+      known = new Held(known.permissionChecker(), requestedNanos);
     }
+    held = known;
     return known.permissionChecker();
   }
 }

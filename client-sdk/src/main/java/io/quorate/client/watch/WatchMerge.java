@@ -40,8 +40,8 @@ final class WatchMerge {
 
   /** Parts that wait for each other. Their events are released in one order. */
   private static final class OrderedGroup {
-    private final List<Part> parts = new ArrayList<>();
-    private final PriorityQueue<Entry> held = new PriorityQueue<>(IN_ORDER);
+    private final List<Part> parts = new ArrayList<>(1);
+    private final PriorityQueue<Entry> held = new PriorityQueue<>(1, IN_ORDER);
 
     /** Events that all parts have passed, of the revision that is not complete yet. */
     private final List<Entry> incomplete = new ArrayList<>();
@@ -80,8 +80,8 @@ final class WatchMerge {
 
   private final boolean immediate;
   private final long revisionBytes;
-  private final Set<Part> parts = new LinkedHashSet<>();
-  private final List<OrderedGroup> groups = new ArrayList<>();
+  private final Set<Part> parts = new LinkedHashSet<>(2);
+  private final List<OrderedGroup> groups = new ArrayList<>(1);
   private long heldBytes;
 
   /**

@@ -41,7 +41,7 @@ final class WatchSession implements Watch {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   // Confined to the loop.
-  private final Map<WatchMerge.Part, RegionWatch> regionWatches = new LinkedHashMap<>();
+  private final Map<WatchMerge.Part, RegionWatch> regionWatches = new LinkedHashMap<>(2);
   private @Nullable WatchMerge merge;
   private long start;
   private boolean ended;
@@ -218,7 +218,9 @@ final class WatchSession implements Watch {
    * wait for each other.
    */
   long group() {
-    return options.immediate() || range.isSingle() ? 0 : number;
+    // A group of one would only take memory. The only part is never joined by another, but
+    // replaced.
+    return options.immediate() || merge == null || merge.parts().size() == 1 ? 0 : number;
   }
 
   void refused(Refusal refusal) {

@@ -9,6 +9,7 @@ import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.RequestMemory.State;
 import io.quorate.memory.UnreadAnswerTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,10 +29,10 @@ public final class CallMemory implements AnswerMemory {
   /** A larger response is read page by page. */
   private static final long SMALL_BYTES = 4 << 20;
 
-  /** Smaller responses fit into the connection's buffers. */
+  /** The client of a smaller response has no timeout while the account is nearly empty. */
   private static final long NOTICED_BYTES = 64 << 10;
 
-  /** Requests up to this size pass larger ones that wait for memory. */
+  /** Requests up to this size pass larger ones that wait, and responses need no reservation. */
   private static final long PASSING_BYTES = 4 << 10;
 
   public static final Status ENDED =
@@ -40,6 +41,8 @@ public final class CallMemory implements AnswerMemory {
   private final MemoryPool requests;
   private final MemoryPool responseMemory;
   private final MemoryPool ranges;
+  private final MemoryPool smallResponses;
+  private final MemoryPool openCalls;
   private final Duration wait;
   private final Runnable disconnect;
 
@@ -55,6 +58,14 @@ public final class CallMemory implements AnswerMemory {
   /** Bytes reserved from the pool for large ranges. */
   @GuardedBy("this")
   private long large;
+
+  /** Whether the service has asked for the memory of its response itself. */
+  @GuardedBy("this")
+  private boolean admitted;
+
+  /** Size of the response, if it is a small one. */
+  @GuardedBy("this")
+  private long small;
 
   @GuardedBy("this")
   private @Nullable LargeMessage largeResponse;
@@ -76,6 +87,8 @@ public final class CallMemory implements AnswerMemory {
     this.requests = memory.pool(Part.CALLS);
     this.responseMemory = memory.pool(Part.ANSWERS);
     this.ranges = memory.pool(Part.RANGES);
+    this.smallResponses = memory.pool(State.SMALL_RESPONSES);
+    this.openCalls = memory.pool(State.OPEN_CALLS);
   }
 
   /** Returns the memory of the call that the current thread serves. */
@@ -137,6 +150,7 @@ public final class CallMemory implements AnswerMemory {
    * the response.
    */
   public synchronized boolean tryHold(long bytes) {
+    admitted = true;
     if (over || bytes <= Math.max(PASSING_BYTES, Math.max(reserved, large))) {
       return true;
     }
@@ -291,25 +305,47 @@ public final class CallMemory implements AnswerMemory {
    * exhausted, since it may report a write.
    */
   synchronized void send(long bytes) {
-    if (!over) {
-      reset();
-      if (isLarge(bytes)) {
-        ranges.add(bytes);
-        large = bytes;
-      } else {
-        responseMemory.add(bytes);
-        reserved = bytes;
-      }
-      awaitReader(bytes);
+    if (over) {
+      return;
+    }
+    // Charged before the reservation is released, so that no waiting call gets that memory too.
+    boolean isSmall = bytes <= PASSING_BYTES;
+    MemoryPool account = isSmall ? smallResponses : isLarge(bytes) ? ranges : responseMemory;
+    account.add(bytes);
+    reset();
+    if (isSmall) {
+      small += bytes;
+    } else if (isLarge(bytes)) {
+      large = bytes;
+    } else {
+      reserved = bytes;
+    }
+    if (unread == null && (bytes >= NOTICED_BYTES || account.used() > account.limit() / 16)) {
+      unread = UnreadAnswerTimeout.start(
+          bytes,
+          wait,
+          () -> isSmall
+              ? openCalls.isContended()
+              : responseMemory.isContended() || ranges.isContended(),
+          disconnect);
     }
   }
 
-  @GuardedBy("this")
-  private void awaitReader(long bytes) {
-    if (bytes >= NOTICED_BYTES && unread == null) {
-      unread = UnreadAnswerTimeout.start(
-          bytes, wait, () -> responseMemory.isContended() || ranges.isContended(), disconnect);
+  /**
+   * Like {@link #send}, for a response that may be refused. Returns false if the call has reserved
+   * nothing for it, and the memory is not free.
+   */
+  synchronized boolean trySend(long bytes) {
+    if (!admitted && reserved == 0 && large == 0 && !tryHold(bytes)) {
+      responseMemory.refused();
+      return false;
     }
+    send(bytes);
+    return true;
+  }
+
+  MemoryExhaustedException exhausted() {
+    return responseMemory.exhausted();
   }
 
   /**
@@ -346,6 +382,7 @@ public final class CallMemory implements AnswerMemory {
         unread.close();
       }
       requests.release(request);
+      smallResponses.release(small);
       sent = largeResponse;
     }
     if (sent != null) {

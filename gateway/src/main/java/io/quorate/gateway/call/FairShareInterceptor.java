@@ -7,7 +7,6 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -17,21 +16,14 @@ import io.quorate.admission.Ticket;
 import io.quorate.auth.Callers;
 import io.quorate.namespace.Tenants;
 import java.net.InetSocketAddress;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the calls that read or write keys, or grant leases, in their client's turn. All other
- * calls pass. Owned by a gateway. Thread-safe.
+ * Starts calls in their client's turn, if {@link EtcdMethods} says so. All other calls pass. Owned
+ * by a gateway. Thread-safe.
  */
 public final class FairShareInterceptor implements ServerInterceptor {
-  private static final Set<String> METHODS = Set.of(
-      "etcdserverpb.KV/Range",
-      "etcdserverpb.KV/Put",
-      "etcdserverpb.KV/DeleteRange",
-      "etcdserverpb.KV/Txn",
-      "etcdserverpb.Lease/LeaseGrant");
 
   private final FairGate gate;
   private final Tenants tenants;
@@ -46,14 +38,10 @@ public final class FairShareInterceptor implements ServerInterceptor {
     this.starts = starts;
   }
 
-  public static boolean isQueued(MethodDescriptor<?, ?> method) {
-    return METHODS.contains(method.getFullMethodName());
-  }
-
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!isQueued(call.getMethodDescriptor())) {
+    if (EtcdMethods.of(call.getMethodDescriptor()).rate() != EtcdMethods.Rate.QUEUED) {
       return next.startCall(call, headers);
     }
     String client =

@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.RequestMemory;
@@ -35,15 +36,30 @@ public final class MemoryGate implements ServerInterceptor {
     }
     CallMemory held = new CallMemory(memory, ClientConnection.closer());
     Context context = held.context();
+    boolean readsOnly = EtcdMethods.of(call.getMethodDescriptor()).readsOnly();
     ServerCall<Q, A> counted = new SimpleForwardingServerCall<>(call) {
+      private volatile boolean refused;
+
       @Override
       public void sendMessage(A message) {
         if (message instanceof MessageLite response) {
-          held.send(response.getSerializedSize());
+          if (readsOnly) {
+            refused = !held.trySend(response.getSerializedSize());
+          } else {
+            held.send(response.getSerializedSize());
+          }
         }
-        super.sendMessage(message);
+        if (!refused) {
+          super.sendMessage(message);
+        }
+      }
+
+      @Override
+      public void close(Status status, Metadata trailers) {
+        super.close(refused ? EtcdErrors.of(held.exhausted()).getStatus() : status, trailers);
       }
     };
+
     return new Counted<>(call, held, Contexts.interceptCall(context, counted, headers, next));
   }
 

@@ -16,6 +16,8 @@ import io.grpc.ServerInterceptor;
 public final class ClientConnection {
   static final Attributes.Key<Runnable> CLOSE = Attributes.Key.create("quorate-close-connection");
 
+  static final Attributes.Key<ConnectionAccount> ACCOUNT =
+      Attributes.Key.create("quorate-connection-account");
   private static final Context.Key<Runnable> CURRENT =
       Context.keyWithDefault("quorate-close-connection", () -> {});
 
@@ -45,6 +47,15 @@ public final class ClientConnection {
     if (close != null) {
       close.run();
     }
+  }
+
+  /**
+   * Charges the connection of a call to a namespace, unless another one pays for it. Returns false,
+   * and closes the connection, if the namespace has too many. Thread-safe.
+   */
+  public static boolean chargeTo(ServerCall<?, ?> call, int namespace) {
+    ConnectionAccount account = call.getAttributes().get(ACCOUNT);
+    return account == null || account.assignTo(namespace);
   }
 
   /** Makes {@link #closer} available to the calls of a service. */

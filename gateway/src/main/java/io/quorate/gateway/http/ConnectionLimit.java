@@ -2,112 +2,133 @@ package io.quorate.gateway.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.quorate.client.transport.ChannelFutures;
+import io.quorate.admission.FairShare;
+import io.quorate.memory.MemoryBudget;
+import io.quorate.memory.RequestMemory;
 import java.lang.management.ManagementFactory;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits the connections of a client port, in all and for each client address. Thread-safe. */
+/**
+ * Limits the number of connections of a process. Each tenant has its {@link FairShare}. The other
+ * connections are limited for each client address. Thread-safe.
+ */
 final class ConnectionLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Estimated heap of an idle gRPC connection. */
-  private static final int CONNECTION_BYTES = 10 << 10;
-
-  /** All client ports share the descriptors, also those of namespaces. */
+  /** All ports share the descriptors, also those of namespaces. */
   static final ConnectionLimit OF_PROCESS = ofProcess();
 
   private final long total;
   private final long perAddress;
-  private final @Nullable ConnectionLimit whole;
 
+  /** The number of connections of each tenant, and of each address for those of no tenant. */
   @GuardedBy("this")
-  private final Map<String, Integer> open = new HashMap<>();
+  private final Map<Object, Integer> open = new HashMap<>();
+
+  /** The connections that give way to new ones, the oldest first. */
+  @GuardedBy("this")
+  private final Set<ConnectionAccount> unused = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private long count;
+
+  @GuardedBy("this")
+  private long ofTenants;
 
   @GuardedBy("this")
   private long loggedAt = System.nanoTime() - LOG_EVERY_NANOS;
 
   /** Allows one address three quarters of the total. */
   ConnectionLimit(long total) {
-    this(total, null);
-  }
-
-  private ConnectionLimit(long total, @Nullable ConnectionLimit whole) {
-    this.whole = whole;
     this.total = total;
     this.perAddress = total - total / 4;
   }
 
-  /** Returns a limit that takes up to half of this one. */
-  ConnectionLimit share() {
-    return new ConnectionLimit(total / 2, this);
-  }
-
   /**
    * Allows a third of the file descriptors. Table files take up to half, and logs and peers need
-   * the rest. Allows half of the heap.
+   * the rest. Allows as many as fit into their account, so that the limit of an address leaves some
+   * of it.
    */
   private static ConnectionLimit ofProcess() {
     long descriptors =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? unix.getMaxFileDescriptorCount()
             : -1;
-    long byHeap = Runtime.getRuntime().maxMemory() / 2 / CONNECTION_BYTES;
+    long state = Math.max(
+        RequestMemory.LEAST_BYTES, MemoryBudget.stateBytes(Runtime.getRuntime().maxMemory()));
+    long byHeap = state / 4 * 3 / ConnectionAccount.CONNECTION_BYTES;
     return new ConnectionLimit(descriptors > 0 ? Math.min(byHeap, descriptors / 3) : byHeap);
   }
 
-  /** Counts the connection until it is closed. Returns false if the caller must close it now. */
-  boolean admit(Channel connection) {
-    String address = connection.remoteAddress() instanceof InetSocketAddress remote
-        ? remote.getHostString()
-        : "";
-    if (!tryOpen(address)) {
+  /** Counts a connection of no tenant, if there is room. */
+  synchronized boolean tryOpen(String address) {
+    if (count >= total || open.getOrDefault(address, 0) >= perAddress) {
       return false;
     }
-    ChannelFutures.ignore(connection.closeFuture().addListener(done -> closed(address)));
+    change(address, 1);
     return true;
   }
 
-  synchronized boolean tryOpen(String address) {
-    int ofAddress = open.getOrDefault(address, 0);
-    if (count < total && ofAddress < perAddress) {
-      if (whole != null && !whole.tryOpen(address)) {
-        return false;
-      }
-      open.put(address, ofAddress + 1);
-      count++;
-      return true;
+  /** Counts a connection of the tenant with these accounts, if its share has room. */
+  synchronized boolean tryOpen(RequestMemory tenant) {
+    if (FairShare.available(total, count, open.getOrDefault(tenant, 0)) < 1) {
+      return false;
     }
+    change(tenant, 1);
+    return true;
+  }
+
+  /** @param owner the address or the tenant for which the connection was counted */
+  synchronized void closed(Object owner) {
+    change(owner, -1);
+  }
+
+  @GuardedBy("this")
+  private void change(Object owner, int by) {
+    open.merge(owner, by, (before, more) -> before + more == 0 ? null : before + more);
+    count += by;
+    ofTenants += owner instanceof RequestMemory ? by : 0;
+  }
+
+  /** Returns whether the connections of no tenant are so few that they fit into the reserve. */
+  synchronized boolean isWithinReserve() {
+    return count - ofTenants <= FairShare.reserve(total);
+  }
+
+  synchronized void setUnused(ConnectionAccount connection, boolean isUnused) {
+    if (isUnused) {
+      unused.add(connection);
+    } else {
+      unused.remove(connection);
+    }
+  }
+
+  /** Returns the oldest unused connection whose end makes room for one from this address. */
+  synchronized Optional<ConnectionAccount> oldestUnused(String address) {
+    boolean own = open.getOrDefault(address, 0) >= perAddress;
+    return unused.stream().filter(one -> !own || one.address().equals(address)).findFirst();
+  }
+
+  synchronized void logRefusal(String address) {
     long now = System.nanoTime();
     if (now - loggedAt >= LOG_EVERY_NANOS) {
       loggedAt = now;
       LOG.warn(
-          "connection refused, close unused connections or raise ulimit -n and --memory: address={} open={}/{} all={}/{}",
+          "connection refused, close unused connections or raise ulimit -n and --memory: address={} open={}/{} of_namespaces={} all={}/{}",
           address,
-          ofAddress,
+          open.getOrDefault(address, 0),
           perAddress,
+          ofTenants,
           count,
           total);
-    }
-    return false;
-  }
-
-  synchronized void closed(String address) {
-    open.computeIfPresent(
-        address, (same, connections) -> connections == 1 ? null : connections - 1);
-    count--;
-    if (whole != null) {
-      whole.closed(address);
     }
   }
 }

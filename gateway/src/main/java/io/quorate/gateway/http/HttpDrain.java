@@ -56,7 +56,9 @@ final class HttpDrain extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    pendingRequests += message instanceof HttpRequest ? 1 : 0;
+    if (message instanceof HttpRequest) {
+      count(ctx, 1);
+    }
     ctx.fireChannelRead(message);
   }
 
@@ -70,9 +72,17 @@ final class HttpDrain extends ChannelDuplexHandler {
     ChannelFuture written = ctx.write(message, promise.unvoid());
     if (message instanceof LastHttpContent && !informs) {
       ChannelFutures.ignore(written.addListener(done -> {
-        pendingRequests--;
+        count(ctx, -1);
         closeIfIdle(ctx);
       }));
+    }
+  }
+
+  private void count(ChannelHandlerContext ctx, int requests) {
+    pendingRequests += requests;
+    ConnectionAccount account = ctx.channel().attr(ConnectionAccount.KEY).get();
+    if (account != null) {
+      account.setUnused(pendingRequests == 0);
     }
   }
 

@@ -12,7 +12,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.PortTls;
-import io.quorate.memory.RequestMemory.State;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -62,14 +61,11 @@ public final class HttpPort {
         new Negotiator(context, protocols, http, limit, beforeGrpc));
   }
 
-  /**
-   * Like {@link #of(Optional, Supplier)} for the port of a namespace, whose addresses together may
-   * have half of the connections.
-   */
+  /** Like {@link #of(Optional, Supplier)} for the port of a namespace. */
   public static BiFunction<Optional<ListenerTls>, Protocols, ServerCredentials> ofNamespace(
       Supplier<? extends ChannelHandler> http) {
-    ConnectionLimit share = ConnectionLimit.OF_PROCESS.share();
-    return (tls, protocols) -> of(tls, protocols, http, share, UnaryOperator.identity());
+    return (tls, protocols) ->
+        of(tls, protocols, http, ConnectionLimit.OF_PROCESS, UnaryOperator.identity());
   }
 
   /** @deprecated use {@link #of(Optional, Supplier)} */
@@ -107,8 +103,10 @@ public final class HttpPort {
           http,
           (connection, serveHttp) -> {
             if (http.get() instanceof HttpConnection served) {
-              InboundStreams.install(grpc, served.memory());
-              OpenCallLimit.install(grpc, served.memory().pool(State.OPEN_CALLS));
+              ConnectionAccount account = connection.attr(ConnectionAccount.KEY).get();
+              account.chargeTo(served.memory());
+              InboundStreams.install(grpc, account);
+              OpenCallLimit.install(grpc, account);
             }
             return Attributes.newBuilder()
                 .set(Http2Router.KEY, Http2Router.install(grpc, connection, protocols, serveHttp))

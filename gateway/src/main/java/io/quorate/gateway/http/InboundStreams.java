@@ -24,21 +24,21 @@ final class InboundStreams extends Http2FrameListenerDecorator {
   private static final int MAX_WINDOW_BYTES = 4 * RequestMemory.MAX_REQUEST_BYTES;
 
   private final Http2ConnectionHandler grpc;
-  private final RequestMemory memory;
+  private final ConnectionAccount account;
   private final MemoryPool spooled;
   private final Http2Connection.PropertyKey key;
 
-  private InboundStreams(Http2ConnectionHandler grpc, RequestMemory memory) {
+  private InboundStreams(Http2ConnectionHandler grpc, ConnectionAccount account) {
     super(grpc.decoder().frameListener());
     this.grpc = grpc;
-    this.memory = memory;
-    MemoryPool all = memory.pool(State.SPOOLED_MESSAGES);
+    this.account = account;
+    MemoryPool all = account.memory().pool(State.SPOOLED_MESSAGES);
     this.spooled = all.child(all.name(), all.limit() / 2);
     this.key = grpc.connection().newKey();
   }
 
-  static void install(Http2ConnectionHandler grpc, RequestMemory memory) {
-    InboundStreams streams = new InboundStreams(grpc, memory);
+  static void install(Http2ConnectionHandler grpc, ConnectionAccount account) {
+    InboundStreams streams = new InboundStreams(grpc, account);
     grpc.decoder().frameListener(streams);
     grpc.connection().addListener(new Http2ConnectionAdapter() {
       @Override
@@ -60,7 +60,8 @@ final class InboundStreams extends Http2FrameListenerDecorator {
       if (last) {
         return super.onDataRead(ctx, id, data, padding, last);
       }
-      inbound = new InboundStream(new GrpcStream(ctx, stream), ctx.executor(), memory, spooled);
+      inbound =
+          new InboundStream(new GrpcStream(ctx, stream), ctx.executor(), account.memory(), spooled);
       stream.setProperty(key, inbound);
       ReadBufferTrimmer.install(ctx, grpc);
     }

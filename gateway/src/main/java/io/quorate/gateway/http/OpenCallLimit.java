@@ -13,7 +13,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecor
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.quorate.client.transport.ChannelFutures;
-import io.quorate.memory.MemoryPool;
 
 /**
  * Charges the objects of each open gRPC call, which are far larger than a small request. It refuses
@@ -21,16 +20,6 @@ import io.quorate.memory.MemoryPool;
  * Owned by its connection and confined to its event loop.
  */
 final class OpenCallLimit extends Http2FrameListenerDecorator {
-  /** Estimated heap of a call that waits for its turn. */
-  private static final int CALL_BYTES = 3 << 10;
-
-  /**
-   * Calls that count as a part of their connection, so that a flood does not exclude other clients.
-   */
-  private static final int CALLS_OF_CONNECTION = 4;
-
-  /** The last eighth of the account is kept for connections with fewer calls. */
-  private static final int FEW_CALLS = 64;
 
   /**
    * A refused stream stays open until its refusal is written. A client that reads none is
@@ -39,35 +28,26 @@ final class OpenCallLimit extends Http2FrameListenerDecorator {
   private static final int MAX_UNSENT_REFUSALS = 2048;
 
   private final Http2ConnectionHandler grpc;
-  private final MemoryPool account;
-  private int charged;
+  private final ConnectionAccount account;
 
-  private OpenCallLimit(Http2ConnectionHandler grpc, MemoryPool account) {
+  private OpenCallLimit(Http2ConnectionHandler grpc, ConnectionAccount account) {
     super(grpc.decoder().frameListener());
     this.grpc = grpc;
     this.account = account;
   }
 
-  static void install(Http2ConnectionHandler grpc, MemoryPool account) {
-    OpenCallLimit limit = new OpenCallLimit(grpc, account);
-    grpc.decoder().frameListener(limit);
+  static void install(Http2ConnectionHandler grpc, ConnectionAccount account) {
+    grpc.decoder().frameListener(new OpenCallLimit(grpc, account));
     grpc.connection().addListener(new Http2ConnectionAdapter() {
       @Override
       public void onStreamClosed(Http2Stream stream) {
-        limit.releaseSurplus();
+        account.keepCalls(grpc.connection().numActiveStreams());
       }
     });
   }
 
-  private int chargeable() {
-    return Math.max(0, grpc.connection().numActiveStreams() - CALLS_OF_CONNECTION);
-  }
-
-  private void releaseSurplus() {
-    if (charged > chargeable()) {
-      charged--;
-      account.release(CALL_BYTES);
-    }
+  private int uncharged() {
+    return grpc.connection().numActiveStreams() - account.calls();
   }
 
   @Override
@@ -81,26 +61,16 @@ final class OpenCallLimit extends Http2FrameListenerDecorator {
       int padding,
       boolean last)
       throws Http2Exception {
-    if (charged < chargeable()) {
-      if (!tryCharge()) {
-        refuse(ctx, stream);
-        return;
-      }
-      charged++;
+    if (uncharged() > 0 && !account.tryAddCall()) {
+      refuse(ctx, stream);
+      return;
     }
+
     super.onHeadersRead(ctx, stream, headers, dependency, weight, exclusive, padding, last);
   }
 
-  private boolean tryCharge() {
-    if (charged >= FEW_CALLS && account.used() > account.limit() / 8 * 7) {
-      account.refused();
-      return false;
-    }
-    return account.tryReserve(CALL_BYTES);
-  }
-
   private void refuse(ChannelHandlerContext ctx, int stream) {
-    if (chargeable() - charged > MAX_UNSENT_REFUSALS) {
+    if (uncharged() > MAX_UNSENT_REFUSALS) {
       ProtocolDetector.closeNow(ctx.channel());
       return;
     }

@@ -80,7 +80,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
-    if (!limit.admit(ctx.channel())) {
+    ConnectionAccount account = new ConnectionAccount(
+        limit, ctx.channel(), http.get() instanceof HttpConnection served ? served.memory() : null);
+    ctx.channel().attr(ConnectionAccount.KEY).set(account);
+    if (!account.admit()) {
       giveUp(ctx);
       return;
     }
@@ -125,6 +128,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             ctx.channel(), request -> requestHandlers().forEach(request.pipeline()::addLast)))
         .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
+        .set(ClientConnection.ACCOUNT, ctx.channel().attr(ConnectionAccount.KEY).get())
         .set(ClientConnection.CLOSE, () -> closeNow(ctx.channel()));
     if (tls.isPresent()) {
       facts.setAll(PortTls.attributes(ctx.channel()));

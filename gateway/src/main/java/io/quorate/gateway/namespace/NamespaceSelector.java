@@ -16,6 +16,7 @@ import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
+import io.quorate.gateway.http.ClientConnection;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.NamespaceInfo;
@@ -141,6 +142,11 @@ public final class NamespaceSelector {
           .filter(NamespaceInfo::getOpening)
           .isPresent()) {
         return refuse(call, OPENING);
+      }
+      if (selection.namespace() != NamespaceKeys.DEFAULT
+          && !selection.isByOperator()
+          && !ClientConnection.chargeTo(call, selection.namespace())) {
+        return refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
       }
       boolean unchanged = port == 0 && selection.equals(Selection.current());
       return unchanged

@@ -9,7 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.quorate.gateway.call.EtcdErrors;
-import io.quorate.gateway.call.FairShareInterceptor;
+import io.quorate.gateway.call.EtcdMethods;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.namespace.RateLimit;
 import io.quorate.proto.etcd.RangeRequest;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Delays the calls of one namespace that exceed its rate, since etcd's clients do not retry a
- * refusal. Calls that keep or release leases are free, and so are watches. Thread-safe.
+ * refusal. {@link EtcdMethods} says which calls are free. Thread-safe.
  */
 public final class RateInterceptor implements ServerInterceptor {
   private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -47,7 +47,8 @@ public final class RateInterceptor implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     long perSecond = rate.getAsLong();
-    if (perSecond == 0 || !FairShareInterceptor.isQueued(call.getMethodDescriptor())) {
+    if (perSecond == 0
+        || EtcdMethods.of(call.getMethodDescriptor()).rate() == EtcdMethods.Rate.FREE) {
       return next.startCall(call, headers);
     }
     Limited<Q, A> limited = new Limited<>(call, perSecond);

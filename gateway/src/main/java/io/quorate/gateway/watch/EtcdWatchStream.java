@@ -42,10 +42,14 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   /** Watch id of responses that concern no single watch. */
   private static final long NO_WATCH = -1;
 
+  /** Heap of a stream beyond that of another call. */
+  private static final int STREAM_BYTES = 1 << 10;
+
   private final WatchBackend backend;
   private final Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission;
   private final MemoryPool memory;
   private final MemoryPool watchMemory;
+  private final MemoryPool callMemory;
   private final ServerCallStreamObserver<Object> call;
   private final WatchSender sender;
   private final Map<Long, ServedWatch> watches = new HashMap<>();
@@ -87,6 +91,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     this.permission = permission;
     this.memory = memory.pool(Part.WATCHES);
     this.watchMemory = memory.pool(RequestMemory.State.ETCD_WATCHES);
+    this.callMemory = memory.pool(RequestMemory.State.OPEN_CALLS);
+    callMemory.add(STREAM_BYTES);
     this.call = call;
     this.sender = new WatchSender(call, memory, this::locked, this::fail);
     call.setOnReadyHandler(() -> locked(() -> {}));
@@ -353,6 +359,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   private synchronized void end() {
+    if (!over) {
+      callMemory.release(STREAM_BYTES);
+    }
     over = true;
     sender.end();
     releaseHeld();

@@ -1,5 +1,6 @@
 package io.quorate.gateway.watch;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchEvent;
@@ -11,9 +12,11 @@ import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServedWatch implements WatchListener {
   /** Estimated heap of a watch with that of the SDK, without its keys. */
-  private static final int OBJECT_BYTES = 2 << 10;
+  private static final int OBJECT_BYTES = 1536;
 
   private final EtcdWatchStream stream;
   private final long id;
   private final KeyRange range;
+  private final long heapBytes;
   private final WatchCreateRequest request;
 
   private @Nullable WatchSubscription subscription;
@@ -58,16 +62,26 @@ final class ServedWatch implements WatchListener {
     this.stream = stream;
     this.id = id;
     this.range = range;
-    this.request = request;
+    this.heapBytes = heapBytes(request);
+    // Unknown fields and repeated filters could have any size, and the range has the keys.
+    this.request = request.toBuilder()
+        .clearKey()
+        .clearRangeEnd()
+        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+        .clearFilters()
+        .addAllFilters(Stream.of(FilterType.NOPUT, FilterType.NODELETE)
+            .filter(request.getFiltersList()::contains)
+            .toList())
+        .build();
   }
 
   /** Estimates the heap that a watch takes while it is idle. */
   static long heapBytes(WatchCreateRequest request) {
-    return OBJECT_BYTES + 3L * (request.getKey().size() + request.getRangeEnd().size());
+    return OBJECT_BYTES + 2L * request.getKey().size() + request.getRangeEnd().size();
   }
 
   long heapBytes() {
-    return heapBytes(request);
+    return heapBytes;
   }
 
   long id() {

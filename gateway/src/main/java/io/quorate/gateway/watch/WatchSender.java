@@ -2,6 +2,7 @@ package io.quorate.gateway.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.concurrent.Futures;
+import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.MessagePart;
@@ -30,9 +31,13 @@ final class WatchSender {
   /** Size up to which events fit into the buffers of a stream that is ready. */
   private static final int BUFFERED_BYTES = 32 << 10;
 
+  /** Memory of a response without events in the buffers of its connection. */
+  private static final int NOTICE_BYTES = 512;
+
   private final ServerCallStreamObserver<Object> call;
   private final LargeEventMemory largeEvents;
   private final MemoryPool memory;
+  private final MemoryPool noticeMemory;
   private final Runnable disconnect = ClientConnection.closer();
   private final Executor locked;
   private final Consumer<Throwable> onFailure;
@@ -47,6 +52,9 @@ final class WatchSender {
 
   /** Size of the events that were sent while the stream was not ready. */
   private long unwritten;
+
+  /** Memory of the responses that were sent while the stream was not ready, without events. */
+  private long unwrittenNotices;
 
   private boolean reading;
   private boolean ended;
@@ -63,6 +71,7 @@ final class WatchSender {
       Consumer<Throwable> onFailure) {
     this.call = call;
     this.memory = memory.pool(Part.WATCHES);
+    this.noticeMemory = memory.pool(RequestMemory.State.OPEN_CALLS);
     this.locked = locked;
     this.largeEvents = new LargeEventMemory(memory, disconnect, locked);
     this.onFailure = onFailure;
@@ -92,8 +101,27 @@ final class WatchSender {
     return true;
   }
 
+  /**
+   * Sends a response. A client causes one with each request, and none can be dropped. So it is
+   * disconnected if it leaves more of them unread than there is memory for.
+   */
   void send(WatchResponse response) {
+    if (response.getEventsCount() == 0 && !ended && !isReady()) {
+      if (!noticeMemory.tryGrow(NOTICE_BYTES)) {
+        onFailure.accept(EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException());
+        disconnect.run();
+        return;
+      }
+      unwrittenNotices += NOTICE_BYTES;
+    }
     enqueue(response);
+  }
+
+  private void releaseUnwritten() {
+    memory.release(unwritten);
+    noticeMemory.release(unwrittenNotices);
+    unwritten = 0;
+    unwrittenNotices = 0;
   }
 
   /** Sends one response and closes it afterwards. */
@@ -135,8 +163,7 @@ final class WatchSender {
     }
     if (isReady()) {
       largeEvents.onWritten();
-      memory.release(unwritten);
-      unwritten = 0;
+      releaseUnwritten();
     }
   }
 
@@ -177,7 +204,6 @@ final class WatchSender {
     queue.clear();
     largeEvents.close();
     large.forEach(LargeMessage::closeUnlessDetached);
-    memory.release(unwritten);
-    unwritten = 0;
+    releaseUnwritten();
   }
 }

@@ -303,4 +303,12 @@ public record ClusterImage(
           servers);
     }
   }
+
+  /** Estimates the heap that the users and roles of all namespaces take in a server. */
+  public long authHeapBytes() {
+    return auth().heapBytes()
+        + namespaces().contents().values().stream()
+            .mapToLong(own -> own.auth().heapBytes())
+            .sum();
+  }
 }

@@ -325,7 +325,13 @@ final class AdmissionController {
    */
   private boolean isFull(Command command) {
     return command instanceof Prewrite prewrite
-        && (!store.memory().locks().admits(prewrite.lockHolder(), prewrite.weight(), context.now())
+        && (!store
+                .memory()
+                .admitsLocks(
+                    NamespaceKeys.of(context.descriptor().range()),
+                    prewrite.lockHolder(),
+                    prewrite.weight(),
+                    context.now())
             || store.locks().size() >= TxnLimits.MAX_LOCKS
             || store.locks().recordCount() >= TxnLimits.MAX_RECORDS);
   }

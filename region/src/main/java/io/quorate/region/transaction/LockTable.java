@@ -154,7 +154,11 @@ public final class LockTable implements LockView {
   }
 
   private static long heapBytes(Lock lock) {
+    // Locks share the primary key of their transaction. A long one is not small beside its locks.
+    int primary =
+        Math.max(0, lock.lockHolder().primary().length() - lock.range().start().length());
     return LOCK_BYTES
+        + primary
         + (lock instanceof WriteLock write
             ? (long) write.key().length()
                 + write.intent().value().length()

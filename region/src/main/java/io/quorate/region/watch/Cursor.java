@@ -39,7 +39,7 @@ final class Cursor {
   /** Position up to which all changes were sent, or are not needed. */
   private ChangeRevision sentUpTo;
 
-  private final ArrayDeque<Event> queue = new ArrayDeque<>();
+  private final ArrayDeque<Event> queue = new ArrayDeque<>(1);
   private long queuedBytes;
   private boolean creationReported;
   private boolean tooMuchHeld;

@@ -68,7 +68,7 @@ final class RangeIndex<H> {
 
   void add(KeyRange range, H holder) {
     if (range.isSingle()) {
-      singles.computeIfAbsent(range.start(), key -> new LinkedHashSet<>()).add(holder);
+      singles.computeIfAbsent(range.start(), key -> new LinkedHashSet<>(2)).add(holder);
     } else {
       Node<H> node =
           new Node<>(range, holder, added++, ThreadLocalRandom.current().nextInt());

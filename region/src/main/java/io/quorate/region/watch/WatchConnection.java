@@ -29,7 +29,7 @@ public final class WatchConnection {
   private static final int RESPONSES_PER_RUN = 32;
 
   /** Estimated heap of an idle watch, without its keys. */
-  private static final int WATCH_BYTES = 1 << 10;
+  private static final int WATCH_BYTES = 768;
 
   private final WatchLimits limits;
   private final WatchSink sink;
@@ -169,7 +169,8 @@ public final class WatchConnection {
 
   private static long heapBytes(WatchSpec spec) {
     return WATCH_BYTES
-        + 2L * (spec.range().start().length() + spec.range().end().length());
+        + (long) spec.range().start().length()
+        + spec.range().end().length();
   }
 
   public int watches() {

@@ -1,5 +1,6 @@
 package io.quorate.region.wire;
 
+import io.quorate.memory.MemoryBudget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
@@ -128,6 +129,11 @@ public final class TxnMessages {
     int ttl = request.getTtlMs();
     if (ttl < 1 || ttl > TxnLimits.MAX_TTL_MILLIS) {
       throw malformed("a transaction TTL must be 1 to " + TxnLimits.MAX_TTL_MILLIS + " ms");
+    }
+    long locks = (long) what.writes().size() + what.reads().size();
+    if (locks * request.getPrimary().size() > MemoryBudget.LARGEST_TRANSACTION) {
+      throw malformed("each lock has a copy of the primary key, and these exceed "
+          + MemoryBudget.LARGEST_TRANSACTION + " bytes in one region; use fewer or shorter keys");
     }
     if (request.getSpansCount() > TxnLimits.MAX_SPANS) {
       throw malformed("a transaction may have at most " + TxnLimits.MAX_SPANS + " spans");

@@ -13,7 +13,6 @@ import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import io.quorate.model.Bytes;
 import io.quorate.testing.FreeBase;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -130,9 +129,18 @@ final class BoundsCluster implements AutoCloseable {
     });
   }
 
-  /** Only the leases of a load outlive it. */
+  /** Only replicas, the connections of the processes, and the leases of a load outlive it. */
   void assertAccountsEmpty() {
-    awaitZero(USED + "(?!.*\"leases\")", Duration.ofSeconds(30));
+    awaitZero(USED + "(?!.*\"(leases|replicas|connections|open calls)\")", Duration.ofSeconds(30));
+    for (int store = 1; store <= STORES; store++) {
+      int id = store;
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(metrics(id, USED + ".*\"(connections|open calls)\""))
+              .hasSize(2)
+              .allMatch(
+                  line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))) < 256 << 10));
+    }
   }
 
   /**
@@ -147,26 +155,11 @@ final class BoundsCluster implements AutoCloseable {
     for (int store = 1; store <= STORES; store++) {
       String line = metrics(store, "quorate_state_memory_used_bytes").get(0);
       long charged = (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
-      List<String> histogram = liveObjects(store);
+      List<String> histogram = processes.liveObjects("store-" + store);
       String total = histogram.get(histogram.size() - 1);
       assertThat(Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)))
           .as("heap of store %d:%n%s", store, String.join("\n", histogram.subList(0, 16)))
           .isLessThanOrEqualTo(charged + uncharged);
-    }
-  }
-
-  /** Returns the classes by the size of their instances, and the total in the last line. */
-  private List<String> liveObjects(int store) throws IOException, InterruptedException {
-    Process jcmd = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-            Long.toString(processes.pid("store-" + store)),
-            "GC.class_histogram")
-        .redirectErrorStream(true)
-        .start();
-    try (BufferedReader output = jcmd.inputReader()) {
-      List<String> lines = output.lines().filter(line -> !line.isBlank()).toList();
-      assertThat(jcmd.waitFor()).as("%s", lines).isZero();
-      return lines;
     }
   }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.ChildJvm;
 import io.quorate.memory.MemoryBudget;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,6 +36,8 @@ final class BudgetedProcesses implements AutoCloseable {
         "-XX:MaxDirectMemorySize=" + memory.direct(),
         "-XX:+UseSerialGC",
         "-XX:NewRatio=3",
+        // Otherwise a full collection leaves dead objects, which a histogram counts.
+        "-XX:MarkSweepDeadRatio=0",
         "-XX:+ExitOnOutOfMemoryError");
     List<String> line = new ArrayList<>(List.of(arguments));
     line.addAll(List.of("--data-dir=" + directory.resolve(name), "--memory=" + memory.total()));
@@ -64,6 +67,21 @@ final class BudgetedProcesses implements AutoCloseable {
 
   long pid(String name) {
     return Objects.requireNonNull(running.get(name)).pid();
+  }
+
+  /** Returns the classes by the size of their instances, and the total in the last line. */
+  List<String> liveObjects(String name) throws IOException, InterruptedException {
+    Process jcmd = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+            Long.toString(pid(name)),
+            "GC.class_histogram")
+        .redirectErrorStream(true)
+        .start();
+    try (BufferedReader output = jcmd.inputReader()) {
+      List<String> lines = output.lines().filter(line -> !line.isBlank()).toList();
+      assertThat(jcmd.waitFor()).as("%s", lines).isZero();
+      return lines;
+    }
   }
 
   void kill(String name) {

@@ -1,5 +1,6 @@
 package io.quorate.placement.node.admin;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
@@ -61,6 +62,9 @@ public final class NamespaceHost {
     this.group = group;
     this.backendQuota = backendQuota;
     this.meters = new NamespaceMeters(registry);
+    Gauge.builder("quorate.pd.auth.memory.bytes", () -> group.image().authHeapBytes())
+        .description("heap that the users and roles of all namespaces take in a server")
+        .register(registry);
     // Dashboards and alerts find the metrics before the first namespace.
     meters.show(NamespaceTable.EMPTY.all().stream()
         .map(info -> NamespaceStatus.newBuilder().setInfo(info).build())

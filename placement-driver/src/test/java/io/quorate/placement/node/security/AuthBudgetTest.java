@@ -30,8 +30,8 @@ class AuthBudgetTest {
         .image();
     call.getRoleDeleteBuilder().setRole("app");
 
-    assertThat(new AuthBudget(20_000).refusal(cluster, 0, grant(9_000))).isEmpty();
-    assertThat(new AuthBudget(20_000).refusal(cluster, 0, grant(11_000))).isPresent();
+    assertThat(new AuthBudget(100_000).refusal(cluster, 0, grant(9_000))).isEmpty();
+    assertThat(new AuthBudget(100_000).refusal(cluster, 0, grant(11_000))).isPresent();
     assertThat(new AuthBudget(1).refusal(cluster, 0, call.build())).isEmpty();
   }
 }

@@ -12,13 +12,16 @@ import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockCodec;
+import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.ReadLock;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.TxnRecord;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -103,12 +106,18 @@ public final class LockColumnFamilies {
   /** Loads all locks and transaction records of the region. */
   public static LockTable load(StoreDatabase database, RegionId region, KeyRange range) {
     List<LockChange> all = new ArrayList<>();
+    Map<LockHolder, LockHolder> holders = new HashMap<>();
     scan(database, StoreDatabase.LOCK, range, record -> {
       Lock lock = LockCodec.decode(record);
+      // Each record has a copy of the primary key, which the locks in memory share.
+      LockHolder holder = holders.computeIfAbsent(lock.lockHolder(), first -> first);
       all.add(
           lock instanceof WriteLock write
-              ? new LockChange.Write(write.key(), write)
-              : new LockChange.Read((ReadLock) lock, true));
+              ? new LockChange.Write(
+                  write.key(),
+                  new WriteLock(
+                      write.key(), holder, write.minCommit(), write.intent(), write.spans()))
+              : new LockChange.Read(new ReadLock(lock.range(), holder), true));
     });
     scan(database, StoreDatabase.TXN, range, bytes -> {
       TxnRecord record = LockCodec.decodeRecord(bytes);
