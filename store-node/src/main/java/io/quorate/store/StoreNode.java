@@ -45,6 +45,7 @@ import io.quorate.store.placement.PlacementCommandLoop;
 import io.quorate.store.placement.PlacementOracle;
 import io.quorate.store.placement.RecoveryOrders;
 import io.quorate.store.placement.RegionReporter;
+import io.quorate.store.placement.SaturationReport;
 import io.quorate.store.placement.StoreSpace;
 import io.quorate.store.serve.AccessGuard;
 import io.quorate.store.serve.DataAudit;
@@ -197,7 +198,8 @@ public final class StoreNode implements AutoCloseable {
 
     RecoveryOrders recovery = recoveryOrders();
     heartbeats = closeLater(heartbeatLoop(recovery));
-    splits = closeLater(new SplitLoop(config.split(), engine, placement, heartbeats.partsByLoad()));
+    splits = closeLater(new SplitLoop(
+        config.split(), engine, placement, heartbeats.partsByLoad(), heartbeats.loadSplitKeys()));
     namespaces.loops().forEach(parts::push);
     commands = closeLater(commandLoop(recovery));
     reporter.reportTo(heartbeats);
@@ -317,6 +319,7 @@ public final class StoreNode implements AutoCloseable {
         space,
         recovery,
         new CommitLatency(metrics)
+            .andThen(new SaturationReport(metrics, processors))
             .andThen(dispatch::addTo)
             .andThen(tenants::addTo)
             .andThen(readiness::addTo)

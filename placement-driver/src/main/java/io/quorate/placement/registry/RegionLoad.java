@@ -1,5 +1,7 @@
 package io.quorate.placement.registry;
 
+import io.quorate.model.Bytes;
+import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.RegionHeartbeat;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param trial last split of the region that was made to spread load; null if there was none
  * @param recentBytes read and written bytes of the last heartbeats, not smoothed, the newest last;
  *     since the last change of leader or epoch
+ * @param mean over minutes
+ * @param splitKey divides the requests in halves; empty if no such key is known
  */
 public record RegionLoad(
     double writtenBytes,
@@ -28,7 +32,9 @@ public record RegionLoad(
     double writtenKeys,
     double readKeys,
     @Nullable LoadSplitTrial trial,
-    List<Double> recentBytes) {
+    List<Double> recentBytes,
+    MeanLoad mean,
+    Bytes splitKey) {
   /** Maximum size of {@link #recentBytes}. */
   public static final int RECENT = 6;
 
@@ -55,7 +61,9 @@ public record RegionLoad(
         writtenKeys,
         readKeys,
         trial,
-        Collections.nCopies(Math.min(samples, RECENT), writtenBytes + readBytes));
+        Collections.nCopies(Math.min(samples, RECENT), writtenBytes + readBytes),
+        MeanLoad.constant(writtenBytes, readBytes, samples),
+        Bytes.EMPTY);
   }
 
   /** Creates a load of which only the bytes are known. */
@@ -76,45 +84,54 @@ public record RegionLoad(
             ? new LoadSplitTrial(
                 new RegionId(heartbeat.getBorn(0).getRegionId()), known.requests(), nowNanos)
             : known.trial;
+    RegionEpoch epoch = Wire.epoch(heartbeat.getRegion().getEpoch());
     boolean unchanged = before != null
         && before.term() == heartbeat.getTerm()
-        && before.descriptor().epoch().equals(Wire.epoch(heartbeat.getRegion().getEpoch()));
-    List<Double> recent = new ArrayList<>(unchanged ? known.recentBytes : List.of());
-    if (heartbeat.getIntervalMs() == 0) {
-      // A report of a change has no sample. The clients of a new leader are the same, and a load
-      // that fell to zero with each transfer would attract further moves.
-      return new RegionLoad(
-          known.writtenBytes,
-          known.readBytes,
-          known.samples,
-          known.writtenKeys,
-          known.readKeys,
-          trial,
-          recent);
+        && before.descriptor().epoch().equals(epoch);
+    RegionLoad load = known.with(
+        trial,
+        unchanged ? known.recentBytes : List.of(),
+        known.mean,
+        Bytes.of(heartbeat.getLoadSplitKey()));
+    // A report of a change has no sample. The clients of a new leader are the same, and a load
+    // that fell to zero with each transfer would attract further moves.
+    if (heartbeat.getIntervalMs() > 0) {
+      double seconds = heartbeat.getIntervalMs() / 1_000.0;
+      load = load.plus(
+          heartbeat.getWrittenBytes() / seconds,
+          heartbeat.getReadBytes() / seconds,
+          heartbeat.getWrittenKeys() / seconds,
+          heartbeat.getReadKeys() / seconds);
     }
-    double seconds = heartbeat.getIntervalMs() / 1_000.0;
-    RegionLoad now = new RegionLoad(
-        heartbeat.getWrittenBytes() / seconds,
-        heartbeat.getReadBytes() / seconds,
-        1,
-        heartbeat.getWrittenKeys() / seconds,
-        heartbeat.getReadKeys() / seconds,
-        trial);
-    recent.add(now.bytes());
-    return known.samples == 0
-        ? now
-        : new RegionLoad(
-            smooth(now.writtenBytes, known.writtenBytes),
-            smooth(now.readBytes, known.readBytes),
-            known.samples + 1,
-            smooth(now.writtenKeys, known.writtenKeys),
-            smooth(now.readKeys, known.readKeys),
-            trial,
-            recent.subList(Math.max(0, recent.size() - RECENT), recent.size()));
+    return before == null || before.descriptor().epoch().version() == epoch.version()
+        ? load
+        : load.with(trial, load.recentBytes, load.mean.outdated(), load.splitKey);
   }
 
-  private static double smooth(double now, double before) {
-    return FRESH * now + (1 - FRESH) * before;
+  private RegionLoad with(
+      @Nullable LoadSplitTrial newTrial, List<Double> recent, MeanLoad newMean, Bytes key) {
+    return new RegionLoad(
+        writtenBytes, readBytes, samples, writtenKeys, readKeys, newTrial, recent, newMean, key);
+  }
+
+  /** Returns the load with the rates of one more heartbeat. */
+  public RegionLoad plus(double written, double read, double keysWritten, double keysRead) {
+    List<Double> recent = new ArrayList<>(recentBytes);
+    recent.add(written + read);
+    return new RegionLoad(
+        smooth(written, writtenBytes),
+        smooth(read, readBytes),
+        samples + 1,
+        smooth(keysWritten, writtenKeys),
+        smooth(keysRead, readKeys),
+        trial,
+        recent.subList(Math.max(0, recent.size() - RECENT), recent.size()),
+        mean.plus(written, read),
+        splitKey);
+  }
+
+  private double smooth(double now, double before) {
+    return samples == 0 ? now : FRESH * now + (1 - FRESH) * before;
   }
 
   public double bytes() {

@@ -25,11 +25,12 @@ public final class BalanceLeaders implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int capacity =
-        scheduleConfig.count(Setting.LEADER_SCHEDULE_LIMIT) - view.running(Operator.Kind.LEADER);
     double tolerance = tolerance(schedulingPlan);
     boolean[] done = new boolean[view.storeCount()];
-    while (schedulingPlan.planned().size() < capacity) {
+    while (true) {
+      for (int store = 0; store < done.length; store++) {
+        done[store] |= isAtLimit(schedulingPlan, scheduleConfig, store);
+      }
       int most = extreme(schedulingPlan, done, /* most= */ true);
       int fewest = extreme(schedulingPlan, done, /* most= */ false);
       if (most < 0
@@ -46,6 +47,12 @@ public final class BalanceLeaders implements Scheduler {
       }
     }
     return schedulingPlan.planned();
+  }
+
+  private static boolean isAtLimit(
+      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, int store) {
+    return !schedulingPlan.isBelowLimit(
+        store, Operator.Kind.LEADER, scheduleConfig.count(Setting.LEADER_SCHEDULE_LIMIT));
   }
 
   private static boolean planFrom(
@@ -82,8 +89,9 @@ public final class BalanceLeaders implements Scheduler {
       SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, RegionInfo region) {
     int leader = schedulingPlan.leader(region);
     if (leader < 0
+        || isAtLimit(schedulingPlan, scheduleConfig, leader)
         || schedulingPlan.busy(region) != null
-        || HotRegions.isHot(region, scheduleConfig)) {
+        || HotRegions.isHotLeader(region, schedulingPlan.store(leader), scheduleConfig)) {
       return 0;
     }
     int follower = follower(schedulingPlan, scheduleConfig, region, leader);
@@ -101,7 +109,9 @@ public final class BalanceLeaders implements Scheduler {
     if (busy != null) {
       return SchedulingDecision.nothing(busy);
     }
-    return HotRegions.isHot(region, scheduleConfig)
+    int leader = schedulingPlan.leader(region);
+    return leader >= 0
+            && HotRegions.isHotLeader(region, schedulingPlan.store(leader), scheduleConfig)
         ? SchedulingDecision.nothing("it is hot: only the hot region scheduler moves its leader")
         : transfer(schedulingPlan, scheduleConfig, tolerance(schedulingPlan), region);
   }
@@ -144,9 +154,10 @@ public final class BalanceLeaders implements Scheduler {
         schedulingPlan,
         region,
         store -> schedulingPlan.takesLeaders(store)
+            && !isAtLimit(schedulingPlan, scheduleConfig, store)
             && schedulingPlan.view().keepsZone(region, leader, store)
             && !HotRegions.worsensLoad(
-                region.load().bytes(),
+                region.load().mean().bytes(),
                 schedulingPlan.store(leader).tally().leaderLoad(),
                 schedulingPlan.store(store).tally().leaderLoad(),
                 scheduleConfig));

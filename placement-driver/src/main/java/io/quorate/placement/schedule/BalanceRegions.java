@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Balances the bytes per store: from the fullest store to the emptiest one that accepts a replica.
- * It moves a replica only if this reduces their difference by more than the tolerance. So the sum
- * of squares falls with every move, and no move is ever reversed (as in TiKV's PD,
+ * It moves a replica only if this reduces their difference by more than the tolerance, and lowers
+ * the {@link Imbalance}. So no move is ever reversed (as in TiKV's PD,
  * schedulers/balance_region.go).
  */
 public final class BalanceRegions implements Scheduler {
@@ -50,10 +50,11 @@ public final class BalanceRegions implements Scheduler {
     }
     Isolation isolation = new Isolation(view, scheduleConfig);
     double tolerance = tolerance(view, scheduleConfig);
+    Imbalance imbalance = new Imbalance(schedulingPlan, scheduleConfig);
     int[] tried = new int[view.storeCount()];
     while (schedulingPlan.planned().size() < capacity) {
       Integer[] order = byScore(schedulingPlan, scheduleConfig);
-      if (!planOne(schedulingPlan, scheduleConfig, isolation, tolerance, order, tried)) {
+      if (!planOne(schedulingPlan, scheduleConfig, isolation, imbalance, tolerance, order, tried)) {
         break;
       }
     }
@@ -65,6 +66,7 @@ public final class BalanceRegions implements Scheduler {
       SchedulingPlan schedulingPlan,
       ScheduleConfig scheduleConfig,
       Isolation isolation,
+      Imbalance imbalance,
       double tolerance,
       Integer[] order,
       int[] tried) {
@@ -82,7 +84,15 @@ public final class BalanceRegions implements Scheduler {
             schedulingPlan.view().region(held[(from + tried[source]++) % held.length]);
         Peer peer = peerOn(schedulingPlan, region, source);
         if (peer != null
-            && move(schedulingPlan, scheduleConfig, isolation, tolerance, order, region, peer)
+            && move(
+                    schedulingPlan,
+                    scheduleConfig,
+                    isolation,
+                    imbalance,
+                    tolerance,
+                    order,
+                    region,
+                    peer)
                 instanceof SchedulingDecision.Planned planned) {
           schedulingPlan.add(planned.operator());
           return true;
@@ -114,6 +124,7 @@ public final class BalanceRegions implements Scheduler {
           schedulingPlan,
           scheduleConfig,
           isolation,
+          new Imbalance(schedulingPlan, scheduleConfig),
           tolerance(view, scheduleConfig),
           order,
           region,
@@ -131,6 +142,7 @@ public final class BalanceRegions implements Scheduler {
       SchedulingPlan schedulingPlan,
       ScheduleConfig scheduleConfig,
       Isolation isolation,
+      Imbalance imbalance,
       double tolerance,
       Integer[] order,
       RegionInfo region,
@@ -145,8 +157,9 @@ public final class BalanceRegions implements Scheduler {
         || !schedulingPlan.isWhole(region, scheduleConfig)) {
       return SchedulingDecision.nothing("its replicas must be repaired first");
     }
-    if (HotRegions.isHot(region, scheduleConfig)) {
-      return SchedulingDecision.nothing("it is hot: only the hot region scheduler moves it");
+    if (imbalance.servesReads(region, peer)) {
+      return SchedulingDecision.nothing(
+          "its leader serves many reads: only the hot region scheduler moves it");
     }
     StoreFilterReason storeFilterReason =
         StoreFilterReason.ofSource(schedulingPlan.store(source), scheduleConfig);
@@ -162,8 +175,9 @@ public final class BalanceRegions implements Scheduler {
     for (int target : order) {
       double difference = full - score(schedulingPlan.store(target), scheduleConfig);
       // Use the greater weight: otherwise a later round could reverse the move.
-      double needed =
-          least * Math.max(weight, weight(schedulingPlan.store(target), scheduleConfig));
+      double needed = Math.max(
+          least * Math.max(weight, weight(schedulingPlan.store(target), scheduleConfig)),
+          imbalance.toleratedSize(region, source, target));
       if (difference <= needed) {
         return target == source
             ? SchedulingDecision.nothing("no store is emptier than store " + peer.store())
@@ -172,36 +186,24 @@ public final class BalanceRegions implements Scheduler {
       if (OperatorBuilder.refusal(schedulingPlan, scheduleConfig, isolation, others, region, target)
               == null
           && isolation.score(target, others) >= apart
-          && !worsensLoad(schedulingPlan, scheduleConfig, region, source, target)) {
-        StoreId to = schedulingPlan.store(target).id();
-        return new SchedulingDecision.Planned(new Operator(
-            NAME,
-            Operator.Kind.REGION,
-            region,
-            OperatorBuilder.replace(schedulingPlan, region, peer, to),
-            String.format(
-                "store %s is %.1f MiB fuller than store %s", peer.store(), mib(difference), to)));
+          && imbalance.isLoweredBy(region, source, target)) {
+        return planned(
+            schedulingPlan, region, peer, schedulingPlan.store(target).id(), difference);
       }
     }
     return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "
         + OperatorBuilder.whyNoTarget(schedulingPlan, scheduleConfig, isolation, others, region));
   }
 
-  /** A disk that fills up matters more than the load. */
-  private static boolean worsensLoad(
-      SchedulingPlan schedulingPlan,
-      ScheduleConfig scheduleConfig,
-      RegionInfo region,
-      int from,
-      int to) {
-    StoreView source = schedulingPlan.store(from);
-    StoreView target = schedulingPlan.store(to);
-    return weight(source, scheduleConfig) == 1
-        && HotRegions.worsensLoad(
-            region.load().writtenBytes(),
-            source.tally().writeLoad(),
-            target.tally().writeLoad(),
-            scheduleConfig);
+  private static SchedulingDecision planned(
+      SchedulingPlan schedulingPlan, RegionInfo region, Peer peer, StoreId to, double difference) {
+    return new SchedulingDecision.Planned(new Operator(
+        NAME,
+        Operator.Kind.REGION,
+        region,
+        OperatorBuilder.replace(schedulingPlan, region, peer, to),
+        String.format(
+            "store %s is %.1f MiB fuller than store %s", peer.store(), mib(difference), to)));
   }
 
   private static SchedulingDecision tooSmall(
@@ -261,7 +263,7 @@ public final class BalanceRegions implements Scheduler {
         : store.tally().bytes() * weight(store, scheduleConfig);
   }
 
-  private static double weight(StoreView store, ScheduleConfig scheduleConfig) {
+  static double weight(StoreView store, ScheduleConfig scheduleConfig) {
     StoreView.Disk disk = store.disk();
     double high = scheduleConfig.ratio(Setting.HIGH_SPACE_RATIO);
     double low = scheduleConfig.ratio(Setting.LOW_SPACE_RATIO);

@@ -355,7 +355,7 @@ public final class ClusterView {
         if (store >= 0) {
           held[store].add(index);
           bytes[store] += size;
-          writeLoad[store] += region.load().writtenBytes();
+          writeLoad[store] += region.load().mean().written();
           if (someLag && region.health().pending().contains(peer.replica())) {
             pending[store]++;
           }
@@ -368,7 +368,7 @@ public final class ClusterView {
       int store = leader == null ? -1 : at(leader.store(), indexOfId);
       if (store >= 0) {
         led[store].add(index);
-        leaderLoad[store] += region.load().bytes();
+        leaderLoad[store] += region.load().mean().bytes();
       }
     }
 

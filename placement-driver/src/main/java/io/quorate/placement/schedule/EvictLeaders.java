@@ -8,8 +8,8 @@ public final class EvictLeaders implements Scheduler {
   public static final String NAME = "evict-leader-scheduler";
 
   /**
-   * Maximum number of concurrent transfers. It is higher than for balancing, because the process
-   * waits for them before it stops.
+   * Maximum number of concurrent transfers of one store. It is higher than for balancing, because
+   * the process waits for them before it stops.
    */
   private static final int IN_PROGRESS_MAX = 64;
 
@@ -21,14 +21,13 @@ public final class EvictLeaders implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int capacity = IN_PROGRESS_MAX - view.running(Operator.Kind.LEADER);
     for (int store = 0; store < view.storeCount(); store++) {
       if (!view.store(store).shedsLeaders()) {
         continue;
       }
       for (int index : view.led(store)) {
-        if (schedulingPlan.planned().size() >= capacity) {
-          return schedulingPlan.planned();
+        if (!schedulingPlan.isBelowLimit(store, Operator.Kind.LEADER, IN_PROGRESS_MAX)) {
+          break;
         }
         if (evaluate(schedulingPlan, view.region(index))
             instanceof SchedulingDecision.Planned planned) {

@@ -16,12 +16,16 @@ public final class GatherLeaders implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan plan = new SchedulingPlan(view);
-    int capacity = view.zones().isEmpty()
-        ? 0
-        : scheduleConfig.count(Setting.LEADER_SCHEDULE_LIMIT) - view.running(Operator.Kind.LEADER);
-    for (int index = 0; index < view.regionCount() && plan.planned().size() < capacity; index++) {
-      if (evaluate(plan, view.region(index)) instanceof SchedulingDecision.Planned planned) {
-        plan.add(planned.operator());
+    int limit = scheduleConfig.count(Setting.LEADER_SCHEDULE_LIMIT);
+    for (int store = 0; store < view.storeCount() && !view.zones().isEmpty(); store++) {
+      int[] led = view.led(store);
+      for (int i = 0;
+          i < led.length && plan.isBelowLimit(store, Operator.Kind.LEADER, limit);
+          i++) {
+        if (evaluate(plan, view.region(led[i])) instanceof SchedulingDecision.Planned planned
+            && plan.isBelowLimit(planned.operator(), limit)) {
+          plan.add(planned.operator());
+        }
       }
     }
     return plan.planned();

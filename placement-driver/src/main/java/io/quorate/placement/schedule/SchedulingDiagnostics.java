@@ -57,6 +57,11 @@ public final class SchedulingDiagnostics {
         + (store.stopping() ? ", stopping" : ""));
     lines.add("counts " + tally.replicas() + " replicas with " + tally.bytes() / (1 << 20)
         + " MiB, leads " + tally.leaders() + ", including operators in progress");
+    if (store.saturation().isSaturated()) {
+      lines.add(String.format(
+          "saturated: its work waits for the disk %.0f %% of the time, for a processor %.0f %%",
+          100 * store.saturation().disk(), 100 * store.saturation().processor()));
+    }
     lines.add("new replicas: " + description(StoreFilterReason.ofTarget(store, scheduleConfig)));
     lines.add("leaderships: " + description(StoreFilterReason.ofBalancedLeader(store, view)));
     if (store.isMeantToServe() && !store.isGivenUp()) {

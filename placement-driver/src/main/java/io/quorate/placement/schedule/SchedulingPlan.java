@@ -6,9 +6,13 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,9 @@ final class SchedulingPlan {
   private final StoreView[] stores;
   private final List<Operator> planned = new ArrayList<>();
   private final Set<RegionId> taken = new HashSet<>();
+
+  /** Running and planned operators by the index of each store that they change. Filled on use. */
+  private final Map<Operator.Kind, int[]> operators = new EnumMap<>(Operator.Kind.class);
 
   SchedulingPlan(ClusterView view) {
     this.view = view;
@@ -60,9 +67,53 @@ final class SchedulingPlan {
   }
 
   void add(Operator operator) {
+    count(operator, operators(operator.kind()));
     planned.add(operator);
     taken.add(operator.id());
     influence(operator, operator.region(), /* admitted= */ false);
+  }
+
+  /** Returns whether fewer operators of this kind than the limit change the store. */
+  boolean isBelowLimit(int store, Operator.Kind kind, int limit) {
+    return operators(kind)[store] < limit;
+  }
+
+  /** Returns whether each store that the operator changes is below the limit for its kind. */
+  boolean isBelowLimit(Operator operator, int limit) {
+    return changedStores(operator).allMatch(store -> isBelowLimit(store, operator.kind(), limit));
+  }
+
+  private int[] operators(Operator.Kind kind) {
+    return operators.computeIfAbsent(kind, any -> {
+      int[] counts = new int[stores.length];
+      view.busy().running().values().stream()
+          .filter(running -> running.kind() == kind)
+          .forEach(running -> count(running, counts));
+      return counts;
+    });
+  }
+
+  private void count(Operator operator, int[] counts) {
+    changedStores(operator).forEach(store -> counts[store]++);
+  }
+
+  private IntStream changedStores(Operator operator) {
+    return operator.steps().stream()
+        .flatMap(step -> {
+          if (step instanceof Step.TransferLeader transfer) {
+            return Stream.of(transfer.from(), transfer.to());
+          } else if (step instanceof Step.AddLearner add) {
+            return Stream.of(add.store());
+          } else if (step instanceof Step.Remove remove) {
+            return Stream.of(remove.peer().store());
+          }
+          return step instanceof Step.Split
+              ? operator.region().leader().map(Peer::store).stream()
+              : Stream.empty();
+        })
+        .mapToInt(view::indexOf)
+        .filter(store -> store >= 0)
+        .distinct();
   }
 
   /** Returns why the region must not be changed now; null if it may be. */
@@ -144,7 +195,7 @@ final class SchedulingPlan {
               add.store(),
               cost,
               0,
-              tally -> tally.moreReplicas(1, size, now.load().writtenBytes()).oneMoreSnapshot());
+              tally -> tally.moreReplicas(1, size, now.load().mean().written()).oneMoreSnapshot());
           now.leader()
               .ifPresent(leader -> change(leader.store(), 0, 0, StoreView.Tally::oneMoreSnapshot));
         } else if (!step.isDone(now)) {
@@ -155,10 +206,15 @@ final class SchedulingPlan {
             remove.peer().store(),
             0,
             cost,
-            tally -> tally.moreReplicas(-1, -size, -now.load().writtenBytes()));
+            tally -> tally.moreReplicas(-1, -size, -now.load().mean().written()));
       } else if (step instanceof Step.TransferLeader transfer && !step.isDone(now)) {
-        change(transfer.from(), 0, 0, tally -> tally.moreLeaders(-1, -now.load().bytes()));
-        change(transfer.to(), 0, 0, tally -> tally.moreLeaders(1, now.load().bytes()));
+        change(
+            transfer.from(),
+            0,
+            0,
+            tally -> tally.moreLeaders(-1, -now.load().mean().bytes()));
+        change(
+            transfer.to(), 0, 0, tally -> tally.moreLeaders(1, now.load().mean().bytes()));
       }
     }
   }

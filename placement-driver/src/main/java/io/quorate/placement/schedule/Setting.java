@@ -37,7 +37,7 @@ public enum Setting {
       "4",
       0,
       10_000,
-      "Maximum number of concurrent leader transfers."),
+      "Maximum number of concurrent leader transfers from and to one store."),
   REGION_SCHEDULE_LIMIT(
       "region-schedule-limit",
       Kind.COUNT,
@@ -65,7 +65,7 @@ public enum Setting {
       "4",
       0,
       10_000,
-      "Maximum number of concurrent moves of hot regions."),
+      "Maximum number of concurrent moves and splits of hot regions on one store."),
   MAX_STORE_DOWN_TIME(
       "max-store-down-time",
       Kind.TIME,
@@ -128,7 +128,7 @@ public enum Setting {
       "128KiB",
       1,
       1L << 40,
-      "Minimum bytes read and written per second of a hot region."),
+      "Minimum bytes read and written per second of a hot region. On a saturated store, less is enough."),
   ENABLE_MERGE(
       "enable-merge", Kind.FLAG, "true", 0, 1, "Whether small adjacent regions are merged."),
   SPLIT_MERGE_INTERVAL(

@@ -16,6 +16,7 @@ import io.quorate.proto.ServerMember;
  * @param quota what the store limits still allow to add and remove now
  * @param tally totals over the regions, including running operators
  * @param role of the server in which it runs; a separate store is a voter
+ * @param saturation how much its work waits
  */
 public record StoreView(
     StoreDescriptor store,
@@ -25,7 +26,8 @@ public record StoreView(
     int held,
     Quota quota,
     Tally tally,
-    ServerMember.Role role) {
+    ServerMember.Role role,
+    Saturation saturation) {
 
   /** Creates the view of a voter. */
   public StoreView(
@@ -36,7 +38,16 @@ public record StoreView(
       int held,
       Quota quota,
       Tally tally) {
-    this(store, liveness, disk, stopping, held, quota, tally, ServerMember.Role.VOTER);
+    this(
+        store,
+        liveness,
+        disk,
+        stopping,
+        held,
+        quota,
+        tally,
+        ServerMember.Role.VOTER,
+        Saturation.UNKNOWN);
   }
 
   /**
@@ -164,6 +175,6 @@ public record StoreView(
   }
 
   StoreView with(Quota left, Tally counted) {
-    return new StoreView(store, liveness, disk, stopping, held, left, counted, role);
+    return new StoreView(store, liveness, disk, stopping, held, left, counted, role, saturation);
   }
 }

@@ -50,4 +50,13 @@ class RegionLoadTest {
     assertThat(load.bytes()).isEqualTo(1_000);
     assertThat(load.isSustained(1_000, 3)).isFalse();
   }
+
+  @Test
+  void theMeanOutlastsADipAndFollowsAChange() {
+    for (int i = 0; i < 30; i++) {
+      report(2, 1_000);
+    }
+    assertThat(report(2, 100, 100, 1_000).mean().bytes()).isBetween(930.0, 1_000.0);
+    assertThat(report(2, 5_000, 5_000, 5_000).mean().bytes()).isEqualTo(5_000);
+  }
 }

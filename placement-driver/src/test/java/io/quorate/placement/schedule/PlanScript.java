@@ -34,6 +34,9 @@ import org.junit.jupiter.api.Test;
  * region ID START END MIB STORE …         the first store is the leader; prefix ~: learner; suffix !: down; suffix ?: pending
  * damaged ID REPLICA …                    replicas whose data differs from the leader's
  * leaderless ID, hot ID WRITTEN READ, old ID
+ * written ID BYTES …                      one heartbeat for each rate
+ * middle ID KEY                           the key that divides the region's load
+ * waits DISK PROCESSOR STORE …            shares of the time in which the stores wait
  * plan [RULE]                             what one scheduler plans, or all of them
  * obey                                    executes the last plan
  * why ID, whystore ID
@@ -81,9 +84,26 @@ class PlanScript {
       case "hot" ->
         cluster.load(
             Long.parseLong(words[1]),
-            Double.parseDouble(words[2]),
-            Double.parseDouble(words[3]),
-            words.length > 4 ? Integer.parseInt(words[4]) : RegionLoad.RECENT);
+            before -> new RegionLoad(
+                Double.parseDouble(words[2]),
+                Double.parseDouble(words[3]),
+                words.length > 4 ? Integer.parseInt(words[4]) : RegionLoad.RECENT));
+      case "written" ->
+        Arrays.stream(words)
+            .skip(2)
+            .map(Double::valueOf)
+            .forEach(
+                bytes -> cluster.load(Long.parseLong(words[1]), load -> load.plus(bytes, 0, 0, 0)));
+      case "middle" ->
+        cluster.load(
+            Long.parseLong(words[1]),
+            load -> SimPlacementCluster.withSplitKey(load, key(words[2])));
+      case "waits" ->
+        Arrays.stream(words)
+            .skip(3)
+            .map(Long::valueOf)
+            .forEach(store -> cluster.saturation(
+                store, new Saturation(Double.parseDouble(words[1]), Double.parseDouble(words[2]))));
       case "scatter" -> scattered = List.of(KeyRange.of(key(words[1]), key(words[2])));
       case "busy" -> busy(Long.parseLong(words[1]));
       case "plan" -> {

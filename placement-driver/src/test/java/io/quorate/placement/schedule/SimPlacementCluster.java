@@ -9,11 +9,14 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
 import io.quorate.placement.registry.RegionHealth;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegionLoad;
+import io.quorate.proto.RegionHeartbeat;
 import io.quorate.proto.ServerMember;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated cluster that executes operators immediately. The test defines its stores and regions.
@@ -81,7 +86,24 @@ final class SimPlacementCluster {
             store.held(),
             store.quota(),
             store.tally(),
-            role));
+            role,
+            store.saturation()));
+  }
+
+  void saturation(long id, Saturation saturation) {
+    StoreView store = Objects.requireNonNull(stores.get(id));
+    stores.put(
+        id,
+        new StoreView(
+            store.store(),
+            store.liveness(),
+            store.disk(),
+            store.stopping(),
+            store.held(),
+            store.quota(),
+            store.tally(),
+            store.role(),
+            saturation));
   }
 
   /** Elects a new leader for each region whose leader's store is down, if a majority is up. */
@@ -140,16 +162,41 @@ final class SimPlacementCluster {
         region.load()));
   }
 
-  void load(long id, double written, double read, int samples) {
-    RegionInfo region = region(id);
-    put(new RegionInfo(
+  void load(long id, UnaryOperator<RegionLoad> change) {
+    put(with(region(id), change.apply(region(id).load())));
+  }
+
+  /** Replaces the load of every region. */
+  void loads(Function<RegionInfo, RegionLoad> load) {
+    regions.replaceAll((start, region) -> with(region, load.apply(region)));
+  }
+
+  Collection<RegionInfo> regions() {
+    return regions.values();
+  }
+
+  private static RegionInfo with(RegionInfo region, RegionLoad load) {
+    return new RegionInfo(
         region.descriptor(),
         region.leader(),
         region.term(),
         region.approximateBytes(),
         region.approximateKeys(),
         region.health(),
-        new RegionLoad(written, read, samples)));
+        load);
+  }
+
+  static RegionLoad withSplitKey(RegionLoad load, Bytes key) {
+    return new RegionLoad(
+        load.writtenBytes(),
+        load.readBytes(),
+        load.samples(),
+        load.writtenKeys(),
+        load.readKeys(),
+        load.trial(),
+        load.recentBytes(),
+        load.mean(),
+        key);
   }
 
   void corrupt(long id, Set<Long> replicas) {
@@ -194,10 +241,39 @@ final class SimPlacementCluster {
     }
     RegionInfo region = region(operator.id().value());
     for (Step step : operator.withIds(() -> nextReplica++).steps()) {
-      region =
-          step instanceof Step.Merge merge ? merge(region, merge.right()) : execute(region, step);
+      if (step instanceof Step.Split split) {
+        region = split(region, split.keys().get(0));
+      } else {
+        region =
+            step instanceof Step.Merge merge ? merge(region, merge.right()) : execute(region, step);
+      }
     }
     put(region);
+  }
+
+  /** Adds the left half as a new region, and returns the right one as its store reports it. */
+  private RegionInfo split(RegionInfo region, Bytes key) {
+    RegionDescriptor before = region.descriptor();
+    RegionEpoch epoch =
+        new RegionEpoch(before.epoch().version() + 1, before.epoch().membership());
+    RegionDescriptor left = new RegionDescriptor(
+        new RegionId(nextReplica++),
+        KeyRange.of(before.range().start(), key),
+        epoch,
+        before.peers());
+    RegionDescriptor right = new RegionDescriptor(
+        before.id(), KeyRange.of(key, before.range().end()), epoch, before.peers());
+    put(RegionInfo.of(half(region, left), null, nowNanos));
+    return RegionInfo.of(half(region, right), region, nowNanos);
+  }
+
+  private static RegionHeartbeat half(RegionInfo whole, RegionDescriptor part) {
+    return RegionHeartbeat.newBuilder()
+        .setRegion(Wire.region(part))
+        .setLeader(Wire.peer(whole.leader().orElseThrow()))
+        .setTerm(whole.term())
+        .setApproximateBytes(whole.approximateBytes() / 2)
+        .build();
   }
 
   private RegionInfo merge(RegionInfo left, RegionDescriptor expected) {

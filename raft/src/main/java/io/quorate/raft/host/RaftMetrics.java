@@ -87,6 +87,11 @@ final class RaftMetrics {
         "quorate.raft.apply.rounds",
         "shared writes of applied entries",
         loops.apply().rounds());
+    FunctionCounter.builder(
+            "quorate.raft.append.delay", loops.append(), loop -> loop.delayNanos() / 1e9)
+        .baseUnit("seconds")
+        .description("time by which writes of log entries took longer than 5 ms")
+        .register(registry);
   }
 
   private static void bind(MeterRegistry registry, String name, String what, BatchCounter counter) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -64,6 +65,7 @@ public final class StageLoop<W extends StageLoop.Write> {
   private final Consumer<List<W>> writer;
   private final LongSupplier clock;
   private final BatchCounter rounds = new BatchCounter();
+  private final LongAdder delayNanos = new LongAdder();
   private final Runnable wake = this::wake;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -111,6 +113,11 @@ public final class StageLoop<W extends StageLoop.Write> {
   /** Returns the numbers of rounds and of the groups in them. */
   public BatchCounter rounds() {
     return rounds;
+  }
+
+  /** Returns the total time by which writes have taken longer than {@link Limits#maxWait}. */
+  public long delayNanos() {
+    return delayNanos.sum();
   }
 
   void submit(BatchedStage<?, W> stage) {
@@ -219,9 +226,11 @@ public final class StageLoop<W extends StageLoop.Write> {
       writes.add(part.write());
     }
     rounds.count(writes.size());
+    long started = clock.getAsLong();
     try {
       writer.accept(writes);
     } finally {
+      delayNanos.add(Math.max(0, clock.getAsLong() - started - maxWaitNanos));
       LocalRunQueue.handle(() -> {
         for (Prepared<W> part : round) {
           part.finish().run();

@@ -56,13 +56,4 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
         loadBytes,
         maxBytes);
   }
-
-  /** Returns lower limits of size and load. */
-  SplitLimits divided(int sizeDivisor, int loadDivisor) {
-    return new SplitLimits(
-        Math.max(MIN_BYTES, bytes / sizeDivisor),
-        Math.max(MIN_KEYS, keys / sizeDivisor),
-        Math.max(1, loadRequests / loadDivisor),
-        Math.max(1, loadBytes / loadDivisor));
-  }
 }

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.StoreDescriptor;
-import io.quorate.proto.StoreState;
-import io.quorate.proto.StoreStats;
-import io.quorate.proto.StoreStatus;
 import io.quorate.region.storage.KeySizeHistogram;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -167,58 +164,22 @@ final class SplitKeysTest {
   }
 
   @Test
-  void aTwentiethOfTheLoadIsEnoughForAnEarlySplit() {
-    List<KeyRange> samples =
-        IntStream.range(0, 20).mapToObj(i -> KeyRange.single(key(i))).toList();
-    for (int requests : List.of(999, 1_000)) {
-      EarlySplit rule = new EarlySplit(SplitLimits.defaults());
-      for (int check = 1; check <= LoadHistory.HOT_CHECKS; check++) {
-        assertThat(rule.addLoad(KeyRange.ALL, new LoadSample.Window(requests, 0, samples), 1.0))
-            .isEqualTo(
-                requests == 1_000 && check == LoadHistory.HOT_CHECKS
-                    ? Optional.of(key(10))
-                    : Optional.empty());
+  void theMiddleOfALoadDividesLaterRequestsToo() {
+    assertThat(middle(request -> request * 7 % 20)).contains(key(10));
+    assertThat(middle(request -> request)).as("ascending keys").isEmpty();
+    assertThat(middle(request -> 5)).as("one key").isEmpty();
+  }
+
+  private static Optional<Bytes> middle(IntUnaryOperator keyOfRequest) {
+    LoadMiddle middle = new LoadMiddle();
+    for (int first = 0; ; first += 20) {
+      List<KeyRange> samples = IntStream.range(first, first + 20)
+          .mapToObj(request -> KeyRange.single(key(keyOfRequest.applyAsInt(request))))
+          .toList();
+      if (middle.add(new LoadSample.Window(20, 0, samples))) {
+        return middle.key(KeyRange.ALL);
       }
     }
-  }
-
-  @Test
-  void anEarlySplitNeedsHalfTheSizeInLiveData() {
-    EarlySplit rule = new EarlySplit(LIMITS);
-    assertThat(rule.isLarge(1_000_000, 100, () -> data(100, 1, 100))).isFalse();
-    assertThat(rule.isLarge(1_000_001, 100, () -> {
-          throw new AssertionError("scanned again");
-        }))
-        .isFalse();
-    assertThat(rule.isLarge(1_100_000, 500, () -> data(500, 1, 100))).isTrue();
-  }
-
-  @Test
-  void anEarlySplitNeedsMoreStoresThanRegions() {
-    assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(1), up(0)))).isTrue();
-    assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(2), up(0)))).isFalse();
-    assertThat(EarlySplit.hasTooFewRegions(List.of(up(1)))).isFalse();
-  }
-
-  @Test
-  void aStoreThatMayNotLeadCausesNoEarlySplit() {
-    for (StoreState state : List.of(StoreState.DRAINING, StoreState.MAINTENANCE)) {
-      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(1), store(state, 0))))
-          .isFalse();
-      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(0), store(state, 1))))
-          .isFalse();
-    }
-  }
-
-  private static StoreStatus up(int leaders) {
-    return store(StoreState.UP, leaders);
-  }
-
-  private static StoreStatus store(StoreState state, int leaders) {
-    return StoreStatus.newBuilder()
-        .setStore(StoreDescriptor.newBuilder().setState(state))
-        .setStats(StoreStats.newBuilder().setLeaderCount(leaders))
-        .build();
   }
 
   @Test

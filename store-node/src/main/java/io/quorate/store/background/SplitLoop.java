@@ -16,8 +16,8 @@ import io.quorate.region.command.Split;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
-import io.quorate.region.split.EarlySplit;
 import io.quorate.region.split.LoadHistory;
+import io.quorate.region.split.LoadMiddle;
 import io.quorate.region.split.LoadSample;
 import io.quorate.region.split.SizeHistory;
 import io.quorate.region.split.SpareProcessors;
@@ -53,6 +53,12 @@ public final class SplitLoop implements AutoCloseable {
   private static final int CLOSE_SECONDS = 5;
   /** A store that PD has not heard from for this long takes no load. */
   private static final long MAX_SILENCE_MILLIS = 10_000;
+  /**
+   * Share of the store's requests or bytes from which a region gets a key that divides its load. So
+   * the samples of few regions are kept.
+   */
+  private static final double BUSY_SHARE = 0.05;
+
   /** Reason of splits that spread load. */
   private static final String LOAD = "load";
 
@@ -78,10 +84,12 @@ public final class SplitLoop implements AutoCloseable {
   /** Regions that were split off to spread load and are not reported to PD yet. */
   private final Set<RegionId> partsByLoad;
 
+  private final Map<RegionId, Bytes> loadSplitKeys;
+
   // Confined to the thread.
   private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
   private final Map<RegionId, LoadHistory> loads = new HashMap<>();
-  private final Map<RegionId, EarlySplit> early = new HashMap<>();
+  private final Map<RegionId, LoadMiddle> middles = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private long loadCheckedAt;
 
@@ -89,12 +97,15 @@ public final class SplitLoop implements AutoCloseable {
    * Creates the loop.
    *
    * @param partsByLoad receives the regions that are about to be split off to spread load
+   * @param loadSplitKeys receives the keys at which PD can split busy regions
    */
   public SplitLoop(
       SplitConfig config,
       StoreEngine engine,
       PlacementClient placement,
-      Set<RegionId> partsByLoad) {
+      Set<RegionId> partsByLoad,
+      Map<RegionId, Bytes> loadSplitKeys) {
+    this.loadSplitKeys = loadSplitKeys;
     this.partsByLoad = partsByLoad;
     this.config = config;
     this.engine = engine;
@@ -200,8 +211,9 @@ public final class SplitLoop implements AutoCloseable {
     Set<RegionId> ids = ids(led);
     loads.keySet().retainAll(ids);
     busyAt.keySet().retainAll(ids);
-    // A store with several leaders can pass one on instead of splitting early.
-    early.keySet().retainAll(led.size() == 1 ? ids : Set.of());
+    middles.keySet().retainAll(ids);
+    loadSplitKeys.keySet().retainAll(ids);
+    Map<RegionDescriptor, LoadSample.Window> windows = new HashMap<>();
     for (RegionHost region : led) {
       RegionDescriptor descriptor = region.descriptor();
       RegionStats stats = region.stats();
@@ -211,42 +223,45 @@ public final class SplitLoop implements AutoCloseable {
         continue;
       }
       await(region.takeLoad(), "load of " + descriptor.id()).ifPresent(window -> {
-        if (!splitByLoad(region, descriptor, window, seconds) && led.size() == 1) {
-          splitEarly(region, descriptor, window, seconds);
-        }
+        splitByLoad(region, descriptor, window, seconds);
+        windows.put(descriptor, window);
       });
     }
+    findMiddles(windows);
   }
 
-  /** Returns whether a split was tried. */
-  private boolean splitByLoad(
+  private void findMiddles(Map<RegionDescriptor, LoadSample.Window> windows) {
+    long requests =
+        windows.values().stream().mapToLong(LoadSample.Window::requests).sum();
+    long bytes = windows.values().stream().mapToLong(LoadSample.Window::bytes).sum();
+    windows.forEach((region, window) -> {
+      if (window.requests() <= BUSY_SHARE * requests && window.bytes() <= BUSY_SHARE * bytes) {
+        middles.remove(region.id());
+        loadSplitKeys.remove(region.id());
+        return;
+      }
+      LoadMiddle middle = middles.computeIfAbsent(region.id(), id -> new LoadMiddle());
+      if (middle.add(window)) {
+        middles.remove(region.id());
+        middle
+            .key(region.range())
+            .filter(key -> NamespaceKeys.maySplit(region.range(), key))
+            .ifPresentOrElse(
+                key -> loadSplitKeys.put(region.id(), key),
+                () -> loadSplitKeys.remove(region.id()));
+      }
+    });
+  }
+
+  private void splitByLoad(
       RegionHost region, RegionDescriptor descriptor, LoadSample.Window window, double seconds) {
     LoadHistory history = loads.computeIfAbsent(descriptor.id(), id -> new LoadHistory());
     Optional<Bytes> key = history.look(descriptor.range(), window, seconds, config.limits());
     if (key.isEmpty() || liveStores().filter(SplitLoop::canSpreadLoad).isEmpty()) {
-      return false;
+      return;
     }
     split(region, descriptor.epoch(), List.of(key.get()), LOAD)
         .forEach(part -> loads.put(part.id(), history.afterSplit()));
-    return true;
-  }
-
-  private void splitEarly(
-      RegionHost region, RegionDescriptor descriptor, LoadSample.Window window, double seconds) {
-    EarlySplit rule = early.computeIfAbsent(descriptor.id(), id -> new EarlySplit(config.limits()));
-    Optional<Bytes> key = rule.addLoad(descriptor.range(), window, seconds);
-    if (key.isPresent()
-        && liveStores()
-            .filter(EarlySplit::hasTooFewRegions)
-            .filter(SplitLoop::canSpreadLoad)
-            .isPresent()
-        && rule.isLarge(
-            region.approximateBytes(),
-            region.approximateKeys(),
-            () -> region.measure(config.maxVersions()))) {
-      split(region, descriptor.epoch(), List.of(key.get()), "a store leads no region");
-      early.remove(descriptor.id());
-    }
   }
 
   /** Empty if PD does not respond. */

@@ -4,6 +4,7 @@ import io.quorate.client.placement.HeartbeatListener;
 import io.quorate.client.placement.HeartbeatStream;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.DamagedReplica;
@@ -63,6 +64,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final ConcurrentLinkedQueue<RegionId> changed = new ConcurrentLinkedQueue<>();
   private final TaskScheduler.Task heartbeats;
   private final Set<RegionId> partsByLoad = ConcurrentHashMap.newKeySet();
+  private final Map<RegionId, Bytes> loadSplitKeys = new ConcurrentHashMap<>();
   private volatile boolean full = true;
   private volatile boolean stopping;
   private volatile long startedNanos = System.nanoTime();
@@ -131,6 +133,11 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   /** Regions that are split off to spread load. The heartbeat that reports them removes them. */
   public Set<RegionId> partsByLoad() {
     return partsByLoad;
+  }
+
+  /** The keys that divide the load of busy regions, which heartbeats report. Thread-safe. */
+  public Map<RegionId, Bytes> loadSplitKeys() {
+    return loadSplitKeys;
   }
 
   public void start(PlacementClient placement) {
@@ -311,6 +318,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .setLeases(region.leases().count())
         .setAppliedIndex(region.appliedIndex());
     addSplitRegions(region, heartbeat);
+    heartbeat.setLoadSplitKey(
+        loadSplitKeys.getOrDefault(region.descriptor().id(), Bytes.EMPTY).toByteString());
     ReplicaHealth replicas = region.health();
     heartbeat.addAllDownReplicas(replicas.down()).addAllPendingReplicas(replicas.pending());
     health.put(region.descriptor().id(), replicas);

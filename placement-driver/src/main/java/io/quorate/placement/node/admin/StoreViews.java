@@ -3,6 +3,7 @@ package io.quorate.placement.node.admin;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.ClusterInfo;
 import io.quorate.placement.schedule.OperatorController;
+import io.quorate.placement.schedule.Saturation;
 import io.quorate.placement.schedule.StoreView;
 import io.quorate.proto.ServerMember.Role;
 import io.quorate.proto.ServerTable;
@@ -49,7 +50,8 @@ final class StoreViews {
           stats.getRegionCount(),
           quota(quota, stats, removing),
           StoreView.Tally.NONE,
-          roles.getOrDefault(id.value(), Role.VOTER)));
+          roles.getOrDefault(id.value(), Role.VOTER),
+          Saturation.of(stats)));
     }
     return views;
   }

@@ -1,0 +1,41 @@
+package io.quorate.placement.schedule;
+
+import io.quorate.proto.StoreStats;
+
+/**
+ * The shares of the recent time in which a store's work waited. Immutable.
+ *
+ * @param disk 0 to 1; NaN if the store does not report it
+ * @param processor likewise
+ */
+public record Saturation(double disk, double processor) {
+  public static final Saturation UNKNOWN = new Saturation(Double.NaN, Double.NaN);
+
+  private static final double SATURATED = 0.5;
+  private static final double SPARE = 0.25;
+
+  public static Saturation of(StoreStats stats) {
+    return new Saturation(share(stats.getDiskWait()), share(stats.getProcessorWait()));
+  }
+
+  private static double share(int reported) {
+    return reported == 0 ? Double.NaN : (reported - 1) / 1000.0;
+  }
+
+  boolean isSaturated() {
+    return disk >= SATURATED || processor >= SATURATED;
+  }
+
+  /**
+   * Returns whether this store waits for something that the other one has to spare. Stores that
+   * share a machine wait for its processors together, and cannot relieve each other.
+   */
+  boolean isRelievedBy(Saturation other) {
+    return (disk >= SATURATED && other.disk < SPARE) || isProcessorRelievedBy(other);
+  }
+
+  /** Same, only for the processor. A leader writes no more than its followers. */
+  boolean isProcessorRelievedBy(Saturation other) {
+    return processor >= SATURATED && other.processor < SPARE;
+  }
+}

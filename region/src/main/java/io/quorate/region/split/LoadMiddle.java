@@ -1,0 +1,39 @@
+package io.quorate.region.split;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds a key that divides the requests of a region in halves. Not thread-safe. */
+public final class LoadMiddle {
+  /** Samples that choose the key. As many later ones confirm it. */
+  private static final int SAMPLES = 60;
+
+  /** Share of the later requests that each side must receive. */
+  private static final double MIN_SHARE = 0.2;
+
+  private final List<KeyRange> earlier = new ArrayList<>();
+  private final List<KeyRange> later = new ArrayList<>();
+
+  /** Adds the samples of one check. Returns whether there are enough for {@link #key}. */
+  public boolean add(LoadSample.Window window) {
+    (earlier.size() < SAMPLES ? earlier : later).addAll(window.samples());
+    return later.size() >= SAMPLES;
+  }
+
+  /**
+   * Returns the key; empty if a split would spread nothing. That is so for a single hot key, for
+   * ranges that span the region, and for ascending keys, which all follow any key chosen earlier.
+   */
+  public Optional<Bytes> key(KeyRange region) {
+    return LoadSplit.choose(region, earlier).filter(this::dividesLaterRequests);
+  }
+
+  private boolean dividesLaterRequests(Bytes key) {
+    long right =
+        later.stream().filter(range -> range.start().compareTo(key) >= 0).count();
+    return Math.min(right, later.size() - right) >= MIN_SHARE * later.size();
+  }
+}
