@@ -24,7 +24,7 @@ public record MemoryBudget(
 
   private static final long FILES_MIN = 512;
   private static final int JOBS_MIN = 2;
-  private static final int JOBS_MAX = 8;
+  private static final int JOBS_MAX = 32;
   private static final long JOB_BYTES = 256 * MB;
   private static final long NEWEST_VERSIONS_MAX = 256 * MB;
   private static final long APPLY_MAX = 8 * MB;
@@ -88,7 +88,8 @@ public record MemoryBudget(
     long rest = all - overhead;
     long heap = Math.min(rest * 7 / 16, HEAP_MAX);
     long direct = Math.min(rest / 4, 1024);
-    long writes = Math.min(rest * 3 / 16, 256);
+    // Larger buffers flush and compact less often, but a restart after a crash replays as much.
+    long writes = Math.max(Math.min(rest * 3 / 16, 256), Math.min(rest / 64, 1024));
     return ofMebibytes(all, overhead, heap, direct, writes, rest - heap - direct - writes);
   }
 

@@ -18,7 +18,7 @@ class MemoryBudgetTest {
     "704, 182, 228, 130, 97, 67, 704",
     "2048, 224, 798, 456, 256, 314, 2048",
     "8192, 416, 3402, 1024, 256, 3094, 8192",
-    "32768, 1184, 4096, 1024, 256, 26208, 32768"
+    "32768, 1184, 4096, 1024, 493, 25971, 32768"
   })
   void dividesAStoresMemory(
       long total, long overhead, long heap, long direct, long writes, long cache, int files) {
@@ -132,6 +132,15 @@ class MemoryBudgetTest {
     assertThat(MemoryBudget.ofStore(704 * MB).backgroundJobs(64)).isEqualTo(2);
     assertThat(MemoryBudget.ofStore(8192 * MB).backgroundJobs(2)).isEqualTo(2);
     assertThat(MemoryBudget.ofStore(8192 * MB).backgroundJobs(12)).isEqualTo(6);
-    assertThat(MemoryBudget.ofStore(8192 * MB).backgroundJobs(64)).isEqualTo(8);
+    assertThat(MemoryBudget.ofStore(8192 * MB).backgroundJobs(64)).isEqualTo(32);
+    assertThat(MemoryBudget.ofStore(4096 * MB).backgroundJobs(64)).isEqualTo(16);
+    assertThat(MemoryBudget.ofStore(65_536 * MB).backgroundJobs(256)).isEqualTo(32);
+  }
+
+  @Test
+  void writeBuffersGrowAgainOnLargeMachines() {
+    assertThat(MemoryBudget.ofStore(16_384 * MB).writeBuffers()).isEqualTo(256 * MB);
+    assertThat(MemoryBudget.ofStore(32_768 * MB).writeBuffers()).isEqualTo(493 * MB);
+    assertThat(MemoryBudget.ofStore(262_144 * MB).writeBuffers()).isEqualTo(1024 * MB);
   }
 }

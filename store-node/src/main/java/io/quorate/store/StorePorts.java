@@ -3,7 +3,6 @@ package io.quorate.store;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.ListenerTls;
-import io.quorate.client.transport.TransportConfig;
 import io.quorate.gateway.http.LateHttp;
 import io.quorate.store.listen.AuthInterceptors;
 import io.quorate.store.listen.ListenerHost;
@@ -49,7 +48,9 @@ record StorePorts(
     opened.push(clientLoops);
     ListenerHost clients = bindClients.apply(clientLoops, http);
     opened.push(clients);
-    IoThreads peerLoops = new IoThreads(TransportConfig.defaults().ioThreads(), "store-cluster");
+    // Few loops collect larger batches of Raft messages.
+    IoThreads peerLoops =
+        new IoThreads(Math.max(1, Runtime.getRuntime().availableProcessors() / 4), "store-cluster");
     opened.push(peerLoops);
     ListenerHost peers = bindPeers.apply(peerLoops, clientLoops);
     opened.push(peers);

@@ -59,7 +59,8 @@ public record WatchLimits(
   }
 
   public static WatchLimits defaults() {
+    int threads = Math.max(2, Runtime.getRuntime().availableProcessors() / 4);
     return new WatchLimits(
-        4L << 20, 64L << 20, 256L << 20, 1L << 20, 128 << 10, 8192, 16_384, 100_000, 2);
+        4L << 20, 64L << 20, 256L << 20, 1L << 20, 128 << 10, 8192, 16_384, 100_000, threads);
   }
 }
