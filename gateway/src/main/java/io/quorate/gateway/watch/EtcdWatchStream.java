@@ -184,7 +184,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     CompletableFuture<Admission> admission =
         permission.apply(range).thenCombine(backend.currentRevision(), Admission::new);
     if (!refusal.isEmpty()) {
-      after(admission, now -> refuse(now.revision(), refusal));
+      // etcd checks the start revision, then the caller, and then the rest.
+      after(
+          admission,
+          now -> refuse(
+              now.revision(),
+              now.denied()
+                  .filter(denied -> request.getStartRevision() >= 0)
+                  .map(WatchRequests::reason)
+                  .orElse(refusal)));
       return;
     }
     if (!watchMemory.tryReserve(ServedWatch.heapBytes(request))) {
