@@ -32,12 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Each round starts from the same state and has a seed of its own. Properties, all with the
  * prefix {@code quorate.differential.}: {@code seconds}, the first {@code seed}, the {@code rate}
- * of calls per second, and the {@code launcher} of another build.
+ * of calls per second, a pattern for the {@code methods}, and the {@code launcher} of another
+ * build.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 class AnyRequestIT {
   private static final String PROPERTY = "quorate.differential.";
   private static final int CALLS_OF_ROUND = 300;
+  private static final int CALLS_MIN = 100;
 
   @TempDir
   private Path directory;
@@ -120,15 +122,19 @@ class AnyRequestIT {
     long seed = Long.getLong(PROPERTY + "seed", 1);
     do {
       DrawnCalls calls = new DrawnCalls(seed, servers.reset(), basic);
-      for (int step = 0;
-          step < CALLS_OF_ROUND && servers.canContinue() && System.nanoTime() - end < 0;
-          step++) {
+      for (int step = 0; step < CALLS_OF_ROUND && servers.canContinue() && !isOver(end); step++) {
         compare(servers, calls, seed, step);
         TimeUnit.NANOSECONDS.sleep(pace.reserve(1, System.nanoTime()));
       }
       seed++;
-    } while (System.nanoTime() - end < 0);
+    } while (!isOver(end));
     System.out.println("next seed: " + seed);
+  }
+
+  /** On a slow machine the test takes longer than its time, so that it still compares something. */
+  private boolean isOver(long end) {
+    int calls = callsByStatus.values().stream().mapToInt(Integer::intValue).sum();
+    return System.nanoTime() - end >= 0 && (calls >= CALLS_MIN || !findings.isEmpty());
   }
 
   private void compare(ServerPair servers, DrawnCalls calls, long seed, int step) {

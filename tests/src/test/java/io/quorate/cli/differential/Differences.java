@@ -189,6 +189,11 @@ final class Differences {
               (call, history) -> call.request() instanceof AuthRoleGrantPermissionRequest grant
                   && history.hasOtherEnd(grant.getName(), grant.getPerm()))),
       new Difference(
+          "A login as a user without a password fails like one with a wrong password.",
+          "The error does not reveal which users exist.",
+          new Tolerated((call, theirs, ours) -> theirs.error.endsWith("for no password user")
+              && ours.error.endsWith("invalid user ID or password"))),
+      new Difference(
           "RoleGet shows that the role `root` may read and write all keys.",
           "As in etcd 3.6.",
           new Ignored((call, outcome) -> {
@@ -217,6 +222,11 @@ final class Differences {
                   call.parts(LeaderKey.class).map(LeaderKey::getLease))
               .anyMatch(leases -> leases.anyMatch(lease -> lease == 0)))),
       new Difference(
+          "A second Campaign with the same lease keeps the candidate if the new value cannot be written.",
+          "etcd resigns then. If it succeeds, etcd's header is from before the change.",
+          new Excluded((call, history) -> call.request() instanceof CampaignRequest campaign
+              && history.hasKey(Keys.ofWaiter(campaign.getName(), campaign.getLease())))),
+      new Difference(
           "HashKV refuses every revision below the compacted one.",
           "etcd remembers the hashes of its last compactions, and accepts negative revisions.",
           new Tolerated((call, theirs, ours) ->
@@ -238,10 +248,11 @@ final class Differences {
       new Difference(
           "Activating an alarm has no effect, nor has an unknown action.",
           "Alarms show the state of the disks.",
-          new Excluded((call, history) -> call.caller() == Caller.ROOT
-              && call.request() instanceof AlarmRequest alarm
-              && Set.of(AlarmAction.ACTIVATE, AlarmAction.UNRECOGNIZED)
-                  .contains(alarm.getAction()))),
+          new Excluded(
+              (call, history) -> Set.of(Caller.ROOT, Caller.LIMITED).contains(call.caller())
+                  && call.request() instanceof AlarmRequest alarm
+                  && Set.of(AlarmAction.ACTIVATE, AlarmAction.UNRECOGNIZED)
+                      .contains(alarm.getAction()))),
       new Difference(
           "With separate stores and placement drivers, MoveLeader and changes of members fail with other errors.",
           "Such a cluster is changed by `quorate store` and `quorate pd`.",
@@ -313,7 +324,8 @@ final class Differences {
 
   /**
    * Holds if both refuse the call, and either Quorate refuses the caller where etcd has not reached
-   * that check, or the errors are those of two operations of a transaction.
+   * that check, or the request is also too large, or the errors are those of two operations of a
+   * transaction.
    */
   private static boolean areDifferentFaults(Call call, Outcome theirs, Outcome ours) {
     String ofEtcd = theirs.refusal();
@@ -325,6 +337,9 @@ final class Differences {
       return ofEtcd.endsWith("permission denied") && ofQuorate.endsWith("range is empty");
     }
     return (call.caller() != Caller.ROOT && ofQuorate.matches(OF_CALLER))
+        || (!ofQuorate.isEmpty()
+            && (ofEtcd.endsWith("too large") != ofQuorate.endsWith("too large"))
+            && call.request().getSerializedSize() > 3 << 19)
         || (call.is("Txn") && ofEtcd.matches(ofOperation) && ofQuorate.matches(ofOperation));
   }
 

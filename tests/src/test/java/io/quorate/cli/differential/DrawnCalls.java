@@ -67,6 +67,7 @@ final class DrawnCalls {
     this.history = history;
     this.basic = basic;
     Methods.names().stream()
+        .filter(name -> name.matches(System.getProperty("quorate.differential.methods", ".*")))
         .filter(name -> !basic || name.matches("Range|Put|DeleteRange|Compact|Lease(Grant|Revoke)"))
         .forEach(name -> methods.addAll(Collections.nCopies(WEIGHTS.getOrDefault(name, 1), name)));
     // Each round also dwells on some methods, so that their rare cases meet.
@@ -168,9 +169,12 @@ final class DrawnCalls {
       case BYTES -> ByteString.copyFrom(bytes(field.getName(), depth), StandardCharsets.ISO_8859_1);
       case STRING -> string(field);
       case BOOL -> true;
+      // The JSON gateway of the reference corrupts a negative number in a list.
       case ENUM ->
         oneIn(30)
-            ? field.getEnumType().findValueByNumberCreatingIfUnknown(oneOf(List.of(-1, 9)))
+            ? field
+                .getEnumType()
+                .findValueByNumberCreatingIfUnknown(field.isRepeated() || oneIn(2) ? 9 : -1)
             : oneOf(field.getEnumType().getValues());
       case UINT64 -> oneOf(List.of(0L, -1L, 4711L));
       default -> number(field.getName());

@@ -72,6 +72,10 @@ final class History {
     mostKeys = Math.max(mostKeys, keys.size());
   }
 
+  boolean hasKey(ByteString key) {
+    return keys.contains(key);
+  }
+
   /** Returns the highest number of keys that have existed at once. */
   int mostKeys() {
     return mostKeys;

@@ -18,6 +18,11 @@ final class Keys {
         : ORDER.compare(start, key) <= 0 && (end.equals(NO_END) || ORDER.compare(key, end) < 0);
   }
 
+  /** Returns the key of a lock's or election's waiter. */
+  static ByteString ofWaiter(ByteString name, long lease) {
+    return name.concat(ByteString.copyFromUtf8("/" + Long.toString(lease, 16)));
+  }
+
   static boolean isEmpty(ByteString start, ByteString end) {
     return !contains(start, end, start);
   }

@@ -319,7 +319,7 @@ final class ServerPair implements AutoCloseable {
 
   private boolean hasOtherHolder(ByteString name, long lease) {
     ByteString prefix = name.concat(ByteString.copyFromUtf8("/"));
-    ByteString own = prefix.concat(ByteString.copyFromUtf8(Long.toString(lease, 16)));
+    ByteString own = Keys.ofWaiter(name, lease);
     return keys.stream().anyMatch(key -> key.startsWith(prefix) && !key.equals(own));
   }
 
