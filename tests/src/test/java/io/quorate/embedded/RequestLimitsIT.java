@@ -20,8 +20,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.memory.RequestMemory.Part;
-import io.quorate.memory.RequestMemory.State;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -46,7 +44,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -113,10 +110,7 @@ class RequestLimitsIT {
   @AfterEach
   void allMemoryIsGivenBack() {
     Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-      Collection<Gauge> used = meters.find("quorate.request.memory.used").gauges();
-      assertThat(used)
-          .hasSize(Part.values().length + State.values().length)
-          .allSatisfy(part -> assertThat(part.value()).isZero());
+      IdleAccounts.assertEmpty(meters);
     });
   }
 

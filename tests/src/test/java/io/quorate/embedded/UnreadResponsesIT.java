@@ -13,8 +13,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.memory.RequestMemory.Part;
-import io.quorate.memory.RequestMemory.State;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.proto.etcd.KVGrpc;
@@ -81,12 +79,7 @@ class UnreadResponsesIT {
 
   @AfterEach
   void allMemoryIsGivenBack() {
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> assertThat(meters.find("quorate.request.memory.used").gauges())
-                .hasSize(Part.values().length + State.values().length)
-                .allSatisfy(part -> assertThat(part.value()).isZero()));
+    Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> IdleAccounts.assertEmpty(meters));
   }
 
   private static ManagedChannel connect() {
