@@ -7,7 +7,7 @@ END {
   if (linear > top) top = linear
   print "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 520 280' width='520' font-family='sans-serif' font-size='13' fill='#222'>"
   print "<rect width='520' height='280' fill='white'/>"
-  printf "<text x='60' y='22' font-weight='bold'>Write rate ÷ that of %d stores; each disk throttled to %d MB/s</text>\n", count[1], mbps
+  printf "<text x='60' y='22' font-weight='bold'>Write rate ÷ that of %d stores; %s</text>\n", count[1], title
   print "<path d='M60 40V230H480' fill='none' stroke='#888'/><text x='52' y='234' text-anchor='end'>0</text>"
   printf "<path d='M60 230L%.0f %.0f' stroke='#888' stroke-dasharray='4 4'/>\n", x(count[NR]), y(linear)
   print "<path d='M380 205h24' stroke='#888' stroke-dasharray='4 4'/><text x='410' y='209'>linear</text>"

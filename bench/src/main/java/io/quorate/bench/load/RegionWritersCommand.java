@@ -3,8 +3,8 @@ package io.quorate.bench.load;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.placement.Located;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "writers",
     description =
-        "Puts random values until it is stopped, with closed-loop clients that each stay in one region.",
+        "Puts random values until it is stopped, with closed-loop clients that each stay in one region, unless --any-region is set.",
     mixinStandardHelpOptions = true)
 public final class RegionWritersCommand implements Callable<Integer> {
   @Mixin
@@ -35,14 +35,23 @@ public final class RegionWritersCommand implements Callable<Integer> {
       description = "Clients for each region (default ${DEFAULT-VALUE}).")
   int clients;
 
+  @Option(
+      names = "--any-region",
+      description = "Each client writes to all keys. Then --clients is their total number.")
+  boolean anyRegion;
+
   @Override
   public Integer call() throws InterruptedException {
     try (QuorateClient client = target.open()) {
       List<Bytes> keys =
           IntStream.range(0, data.keys()).mapToObj(data::key).map(Bytes::wrap).toList();
-      for (Located region : client.placement().listRegions().join()) {
-        List<Bytes> own =
-            keys.stream().filter(region.region().range()::contains).toList();
+      List<KeyRange> ranges = anyRegion
+          ? List.of(KeyRange.ALL)
+          : client.placement().listRegions().join().stream()
+              .map(region -> region.region().range())
+              .toList();
+      for (KeyRange range : ranges) {
+        List<Bytes> own = keys.stream().filter(range::contains).toList();
         if (!own.isEmpty()) {
           new LoadGenerator(clients)
               .startClients(random -> client.put(
