@@ -151,8 +151,9 @@ final class CarelessOperator {
                   || cluster.knowsSuccessor(disk, other.disk)
                   || disk.store == 0);
     }
-    return cluster.isOpen()
-        && cluster.running().stream().allMatch(other -> cluster.isNewest(other.disk))
+    boolean onlyVoter = disk.log != null && disk.log.voters().size() == 1;
+    boolean findsOthers = cluster.running().stream().allMatch(other -> other.seat() == 0 || disk.identity.members().containsValue(other.address()));
+    return !onlyVoter && findsOthers && cluster.isOpen() && cluster.running().stream().allMatch(other -> cluster.isNewest(other.disk))
         && others.stream()
             .filter(cluster::isNewest)
             .allMatch(other -> cluster.knowsSuccessor(other, disk));

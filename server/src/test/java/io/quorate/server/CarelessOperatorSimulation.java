@@ -42,8 +42,9 @@ class CarelessOperatorSimulation {
       }
       refusals.addAll(operator.cluster().refusals());
     }
+    
     failures.sort(Comparator.comparingInt(String::length));
-    assertThat(failures.stream().limit(6))
+    assertThat(failures.stream().limit(1))
         .as("the shortest of %d failed histories", failures.size())
         .isEmpty();
     assertThat(refusals)

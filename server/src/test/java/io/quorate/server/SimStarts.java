@@ -1,5 +1,7 @@
 package io.quorate.server;
 
+import java.util.HashMap;
+
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.Protocol;
 import io.quorate.model.ServerMembers;
@@ -54,12 +56,13 @@ final class SimStarts {
 
   private void discover(SimServer server) {
     ClusterSettings settings = server.line.settings();
-    Map<String, ServerDescription> servers = query(server, settings.contacts());
-    List<MembersResponse> groups = cluster
-        .placement()
-        .leader()
-        .filter(leader -> !servers.isEmpty())
-        .map(leader -> {
+    Map<String, ServerDescription> servers = new HashMap<>(query(server, settings.contacts()));
+    // A member names the PD group, whose leader is then queried, too.
+    Optional<SimServer> named = cluster.placement().leader()
+        .filter(leader -> cluster.reaches(server, leader))
+        .filter(leader -> cluster.running().stream().anyMatch(other -> other.phase == Phase.ADMITTED && servers.containsKey(other.address())));
+    named.ifPresent(leader -> servers.put(leader.address(), describe(leader)));
+    List<MembersResponse> groups = named.map(leader -> {
           MembersResponse.Builder group = MembersResponse.newBuilder().setLeaderId(leader.seat());
           cluster.placement().members().stream()
               .filter(ServerMembers::isInGroup)
