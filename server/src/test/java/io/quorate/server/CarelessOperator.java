@@ -152,8 +152,13 @@ final class CarelessOperator {
                   || disk.store == 0);
     }
     boolean onlyVoter = disk.log != null && disk.log.voters().size() == 1;
-    boolean findsOthers = cluster.running().stream().allMatch(other -> other.seat() == 0 || disk.identity.members().containsValue(other.address()));
-    return !onlyVoter && findsOthers && cluster.isOpen() && cluster.running().stream().allMatch(other -> cluster.isNewest(other.disk))
+    boolean findsOthers = cluster.running().stream()
+        .allMatch(
+            other -> other.seat() == 0 || disk.identity.members().containsValue(other.address()));
+    return !onlyVoter
+        && findsOthers
+        && cluster.isOpen()
+        && cluster.running().stream().allMatch(other -> cluster.isNewest(other.disk))
         && others.stream()
             .filter(cluster::isNewest)
             .allMatch(other -> cluster.knowsSuccessor(other, disk));

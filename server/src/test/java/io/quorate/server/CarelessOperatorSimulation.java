@@ -42,7 +42,7 @@ class CarelessOperatorSimulation {
       }
       refusals.addAll(operator.cluster().refusals());
     }
-    
+
     failures.sort(Comparator.comparingInt(String::length));
     assertThat(failures.stream().limit(1))
         .as("the shortest of %d failed histories", failures.size())

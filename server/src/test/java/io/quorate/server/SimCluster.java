@@ -307,9 +307,12 @@ final class SimCluster {
     long id = ServerMembers.idOf(listing, server.disk.store);
     return listing.getServersList().stream()
         .filter(old -> old.getMemberId() == id && old.getRole() == ServerMember.Role.REPLACED)
- .filter(old ->  isInService(listing, server))
+        .filter(old -> isInService(listing, server))
         .noneMatch(old -> voters.contains(old.getPlacementId())
-            || (leader.replicas().contains(old.getStoreId()) && leader.connected().stream().noneMatch(other -> other.disk.store == old.getStoreId()) && !leader.replicas().contains(server.disk.store)
+            || (leader.replicas().contains(old.getStoreId())
+                && leader.connected().stream()
+                    .noneMatch(other -> other.disk.store == old.getStoreId())
+                && !leader.replicas().contains(server.disk.store)
                 && leader.replicas().size() <= 3));
   }
 

@@ -1,7 +1,5 @@
 package io.quorate.server;
 
-import java.util.HashMap;
-
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.Protocol;
 import io.quorate.model.ServerMembers;
@@ -14,6 +12,7 @@ import io.quorate.proto.ServerMember;
 import io.quorate.server.ServerIdentity.Placement;
 import io.quorate.server.SimServer.Phase;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,11 +57,16 @@ final class SimStarts {
     ClusterSettings settings = server.line.settings();
     Map<String, ServerDescription> servers = new HashMap<>(query(server, settings.contacts()));
     // A member names the PD group, whose leader is then queried, too.
-    Optional<SimServer> named = cluster.placement().leader()
+    Optional<SimServer> named = cluster
+        .placement()
+        .leader()
         .filter(leader -> cluster.reaches(server, leader))
-        .filter(leader -> cluster.running().stream().anyMatch(other -> other.phase == Phase.ADMITTED && servers.containsKey(other.address())));
+        .filter(leader -> cluster.running().stream()
+            .anyMatch(
+                other -> other.phase == Phase.ADMITTED && servers.containsKey(other.address())));
     named.ifPresent(leader -> servers.put(leader.address(), describe(leader)));
-    List<MembersResponse> groups = named.map(leader -> {
+    List<MembersResponse> groups = named
+        .map(leader -> {
           MembersResponse.Builder group = MembersResponse.newBuilder().setLeaderId(leader.seat());
           cluster.placement().members().stream()
               .filter(ServerMembers::isInGroup)

@@ -17,7 +17,9 @@ import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
+import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.StatusRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -63,8 +65,8 @@ public final class Access {
   }
 
   /**
-   * In a cluster that has never had a user or a role, a serializable range does not wait for a
-   * silent PD.
+   * In a cluster that has never had a user or a role, a request that the process can answer by
+   * itself does not wait for a silent PD.
    */
   private CompletableFuture<PermissionChecker> withPermissions(AuthView rules, Message request) {
     CompletableFuture<PermissionChecker> current = withPermissions(rules);
@@ -73,7 +75,7 @@ public final class Access {
         || !polled
         || known.term() == 0
         || known.authRevision() > 0
-        || !(request instanceof RangeRequest range && range.getSerializable())) {
+        || !isLocal(request)) {
       return current;
     }
     return current
@@ -82,6 +84,12 @@ public final class Access {
             new PermissionChecker(AuthImage.EMPTY),
             PLACEMENT_WAIT.toMillis(),
             TimeUnit.MILLISECONDS);
+  }
+
+  private static boolean isLocal(Message request) {
+    return (request instanceof RangeRequest range && range.getSerializable())
+        || (request instanceof MemberListRequest list && !list.getLinearizable())
+        || request instanceof StatusRequest;
   }
 
   /**
