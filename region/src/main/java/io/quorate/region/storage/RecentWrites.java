@@ -24,8 +24,8 @@ final class RecentWrites {
   /** All changes by later entries are known. */
   private long since;
 
-  RecentWrites(long appliedIndex) {
-    since = appliedIndex;
+  RecentWrites(long startedIndex) {
+    since = startedIndex;
   }
 
   /** Called when any key may have changed up to this index. */

@@ -21,7 +21,8 @@ record ReplicaSummary(
     return new ReplicaSummary(
         new KeyCounts(
             store.countedBlockKeys(), state.position().lastRevision(), store::hasCapacityForCounts),
-        new RecentWrites(state.position().index()),
+        // After a crash inside an entry, its first commands have changed unknown keys.
+        new RecentWrites(state.position().startedIndex()),
         new DedupeCache(),
         new ReplicaLeases(store, state.descriptor().range()),
         new ReplicaSize(store.database()));
@@ -30,7 +31,7 @@ record ReplicaSummary(
   /** Called after a split or a merge. Blocks on disk I/O. */
   void onRangeChanged(RegionStore.State next) {
     counts.reset(next.position().lastRevision());
-    recentWrites.reset(next.position().index());
+    recentWrites.reset(next.position().startedIndex());
     leases.recount(next.descriptor().range());
   }
 

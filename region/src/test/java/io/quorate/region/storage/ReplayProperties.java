@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -144,6 +145,36 @@ final class ReplayProperties {
             "bulk deletion",
             "deferred result",
             "shared write");
+  }
+
+  @Test
+  void aHintIsOutdatedByAnEntryThatACrashInterrupted() {
+    Bytes key = Bytes.utf8("k");
+    Bytes other = Bytes.utf8("other");
+    append(List.of(put(2, key)), HeadHints.NONE);
+    HeadHints outdated = reference.hints().read(List.of(key));
+    append(List.of(put(3, key), put(4, other), put(5, other)), HeadHints.NONE);
+    append(List.of(put(6, key)), outdated);
+    TestStore disk = disk(new SharedStoreConfig(0), TestStore.Layout.IN_PLACE);
+    Replica replica = new Replica(disk, new Random(1));
+
+    try (SharedStore failing = disk.observed(batch -> {
+      if (position(disk).isInsideEntry()) {
+        throw new Crash();
+      }
+    })) {
+      EntryApplier applier = new EntryApplier(failing.open(ID), 0, replica);
+      applier.apply(log.subList(0, 1), 0);
+      assertThatThrownBy(() -> applier.apply(log.subList(1, 2), 0)).isInstanceOf(Crash.class);
+    }
+    replica.reopen();
+    replica.catchUp();
+
+    assertThat(replica.region.head(key).version()).isEqualTo(3);
+  }
+
+  private static LoggedCommand put(long revision, Bytes key) {
+    return new LoggedCommand(revision, 1, IdempotencyKey.NONE, Put.of(key, key));
   }
 
   @Test
