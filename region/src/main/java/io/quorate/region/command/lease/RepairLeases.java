@@ -18,12 +18,22 @@ import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One step in the repair of a region that may have received lease registrations of a dropped
  * namespace, by a merge before feature level 12. Idempotent. Changes no user key.
  *
- * @param foreign registrations to remove; one that has been replaced since stays
+ * <p>A snapshot has the index entries of a lease only if the region has a record of that lease. So
+ * a lease with keys is left with a record that does not expire. Otherwise a replica from a snapshot
+ * would lack these entries, and a revocation would delete other keys there.
+ *
+ * @param foreign registrations to remove, once all keys are indexed; one that has been replaced
+ *     since stays
  * @param keys to index under the lease of their newest version; a replica that came from a snapshot
  *     lacks the entries of a lease without a registration
  * @param checkedVersion marks the region as repaired if its epoch still has this version; 0 for the
@@ -65,20 +75,34 @@ public record RepairLeases(List<Foreign> foreign, List<Bytes> keys, long checked
   public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
     long revision = applyPosition.revision();
     List<LeaseChange> changes = new ArrayList<>();
-    for (Foreign one : foreign) {
-      Registration known = view.leases().registration(one.lease());
-      if (known == null || known.grantRevision() == one.grantRevision()) {
-        // An end record older than every grant refuses nothing, and is collected like the others.
-        changes.add(new LeaseChange.Registered(
-            one.lease(), new Registration(one.lease(), 0, revision, KeyRanges.NONE)));
-      }
-    }
+    Set<Long> indexed = new TreeSet<>();
     for (Bytes key : keys) {
       Version newest = view.head(key);
       if (newest.isLive() && newest.lease() != 0) {
         changes.add(new LeaseChange.Key(newest.lease(), key, true));
+        indexed.add(newest.lease());
       }
     }
+    Map<Long, Registration> records = new TreeMap<>();
+    for (long lease : indexed) {
+      Registration known = registration(view, lease);
+      if (known == null || !known.isLive()) {
+        records.put(lease, Registration.closed(lease, known == null ? 0 : known.grantRevision()));
+      }
+    }
+    for (Foreign one : foreign) {
+      long lease = one.lease();
+      Registration known = registration(view, lease);
+      if (known == null || known.grantRevision() == one.grantRevision()) {
+        // An end record older than every grant refuses nothing.
+        records.put(
+            lease,
+            indexed.contains(lease) || hasKeys(view, lease)
+                ? Registration.closed(lease, 0)
+                : new Registration(lease, 0, revision, KeyRanges.NONE));
+      }
+    }
+    records.forEach((lease, record) -> changes.add(new LeaseChange.Registered(lease, record)));
     if (checkedVersion == view.descriptor().epoch().version()) {
       changes.add(new LeaseChange.Registered(Registration.REPAIRED.lease(), Registration.REPAIRED));
     }
@@ -86,6 +110,21 @@ public record RepairLeases(List<Foreign> foreign, List<Bytes> keys, long checked
         List.of(),
         changes,
         new Outcome.Done(revision, new Result.Leased(0, 0, 0, List.of(), 0, false)));
+  }
+
+  /** An expired end record counts as missing: some replicas may have deleted it. */
+  private static @Nullable Registration registration(RegionView view, long lease) {
+    Registration known = view.leases().registration(lease);
+    return known != null && (known.isLive() || known.isMark(view.gcSafePoint())) ? known : null;
+  }
+
+  private static boolean hasKeys(RegionView view, long lease) {
+    boolean[] found = {false};
+    view.leases().visitKeys(lease, view.descriptor().range(), key -> {
+      found[0] = true;
+      return false;
+    });
+    return found[0];
   }
 
   @Override

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * level 12. Such a merge replaced the region's registrations by those with the same lease ids. Puts
  * under these leases then failed, and their revocation left the keys.
  *
- * <p>The repair removes foreign registrations. It then registers and indexes every key whose lease
- * exists, and deletes the keys whose lease does not. Every step is conditional, so requests go on
- * meanwhile, and another leader can start again.
+ * <p>The repair indexes all keys that have a lease, and removes foreign registrations. It then
+ * registers every key whose lease exists, and deletes the keys whose lease does not. Every step is
+ * conditional, so requests go on meanwhile, and another leader can start again.
  *
  * <p>Created for one attempt on the leader. Blocks; not thread-safe.
  *
@@ -95,12 +95,26 @@ public final class LeaseRepair {
       throws ExecutionException, InterruptedException, TimeoutException {
     // Once this entry is applied, the replica has all that earlier leaders wrote.
     await(propose(new RepairLeases(List.of(), List.of(), 0)));
+    indexKeys();
     removeForeign(namespace);
     Optional<KeyRange> rest = Optional.of(region.range());
     while (rest.isPresent()) {
       rest = repairPage(rest.get(), namespace);
     }
     await(propose(new RepairLeases(List.of(), List.of(), region.epoch().version())));
+  }
+
+  /** Gives all replicas the same index, on which the later steps depend. */
+  private void indexKeys() throws ExecutionException, InterruptedException, TimeoutException {
+    Optional<KeyRange> rest = Optional.of(region.range());
+    while (rest.isPresent()) {
+      LeasedKeyPage page = store.leaseRecords().scanLeasedKeys(rest.get(), PAGE_BYTES, pace);
+      if (!page.keys().isEmpty()) {
+        List<Bytes> keys = page.keys().stream().map(LeasedKey::key).toList();
+        await(propose(new RepairLeases(List.of(), keys, 0)));
+      }
+      rest = page.rest();
+    }
   }
 
   private void removeForeign(Namespace namespace)
@@ -146,16 +160,8 @@ public final class LeaseRepair {
     for (int round = 0; round < ROUNDS_MAX; round++) {
       LeasedKeyPage page = store.leaseRecords().scanLeasedKeys(range, PAGE_BYTES, pace);
       Map<Long, List<LeasedKey>> unregistered = unregistered(page);
-      if (page.keys().isEmpty()) {
+      if (unregistered.isEmpty()) {
         return page.rest();
-      } else if (unregistered.isEmpty()) {
-        List<Bytes> keys = page.keys().stream().map(LeasedKey::key).toList();
-        await(propose(new RepairLeases(List.of(), keys, 0)));
-        // A revocation before that entry may have missed keys that the index lacked.
-        unregistered = unregistered(page);
-        if (unregistered.isEmpty()) {
-          return page.rest();
-        }
       }
       await(CompletableFuture.allOf(unregistered.entrySet().stream()
           .map(lease -> registerOrDelete(lease.getKey(), lease.getValue(), namespace))
