@@ -99,8 +99,10 @@ final class WorkloadOptions {
   @Option(names = "--json", description = "Print YCSB's measurements as JSON (exporter).")
   private boolean json;
 
-  /** Accepted for YCSB's command lines. Progress is shown without it, too. */
-  @Option(names = "-s", hidden = true)
+  @Option(
+      names = "-s",
+      hidden = true,
+      description = "Accepted for YCSB's command lines. Progress is shown without it, too.")
   private boolean status;
 
   /**
