@@ -84,7 +84,7 @@ class YcsbBindingsIT {
             "sh", "-c", "exec " + command.group(1).replace("127.0.0.1:2381", pd))
         .redirectErrorStream(true)
         .redirectOutput(output.toFile());
-    String java = Path.of(System.getProperty("java.ycsb"), "bin").toString();
+    String java = Path.of(System.getProperty("java.home"), "bin").toString();
     shell
         .environment()
         .putAll(Map.of(
