@@ -78,8 +78,9 @@
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <errorprone.skip>false</errorprone.skip>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
-         Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn. -->
-    <short.lived.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</short.lived.jvm.options>
+         Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn.
+         With a variable number of threads, the compiler reads the free memory after each method. -->
+    <short.lived.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads -XX:MetaspaceSize=160m -XX:+UseSerialGC</short.lived.jvm.options>
     <test.heap>1g</test.heap>
     <test.jvm.options>-Xms384m -Xmx${test.heap} ${short.lived.jvm.options}</test.jvm.options>
     <!-- Classes of simulations or cluster tests that run at the same time in one JVM. A class that inspects or changes the whole JVM

@@ -20,6 +20,8 @@
     <cli.target>${maven.multiModuleProjectDirectory}/cli/target</cli.target>
     <!-- The processes that tests start have the launcher's class path, without the libraries of tests. -->
     <process.class.path>${cli.target}/quorate-cli-${project.version}.jar${path.separator}${cli.target}/lib/*${path.separator}${cli.target}/lib/tools/*</process.class.path>
+    <!-- Written in the profile cluster-tests. Processes start without it if it is missing. -->
+    <process.class.data>${project.build.directory}/classes.jsa</process.class.data>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
@@ -66,7 +68,8 @@
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <quorate.process.attached>true</quorate.process.attached>
-            <quorate.process.options>${short.lived.jvm.options} --class-path=${process.class.path} -Dquorate.native.directory=${cli.target}/native -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled</quorate.process.options>
+            <quorate.process.classes>${process.class.data}</quorate.process.classes>
+            <quorate.process.options>${short.lived.jvm.options} -XX:SharedArchiveFile=${process.class.data} -Xlog:cds*=off --class-path=${process.class.path} -Dquorate.native.directory=${cli.target}/native -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled</quorate.process.options>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -97,6 +100,22 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
             <configuration><excludes><exclude>${smoke.tests}</exclude></excludes></configuration>
+          </plugin>
+          <plugin>
+            <!-- The class data that the launcher creates for users. Without it, a restarted server can miss a test's deadline. -->
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-data</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <commandlineArgs>${short.lived.jvm.options} ${jvm.native.access} -Xmx1g "-XX:ArchiveClassesAtExit=${process.class.data}" -Xlog:disable "--class-path=${process.class.path}" io.quorate.cli.Quorate rehearse --seconds 1</commandlineArgs>
+                  <timeout>300000</timeout>
+                  <!-- 1: a request has failed. RehearsalIT checks that. -->
+                  <successCodes><successCode>0</successCode><successCode>1</successCode></successCodes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -23,11 +23,15 @@ public final class Launcher {
    * first compiler.
    */
   public static Map<String, String> quickStart() {
+    String classes = System.getProperty("quorate.process.classes");
+    // The script splits the options at spaces.
+    boolean shared = classes != null && !classes.contains(" ");
     return Map.of(
         "QUORATE_JAVA_HOME",
         System.getProperty("java.home"),
         "QUORATE_JAVA_OPTS",
-        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1");
+        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads"
+            + (shared ? " -Xlog:cds*=off -XX:SharedArchiveFile=" + classes : ""));
   }
 
   /** Runs shell commands, which may call functions of the script. */
