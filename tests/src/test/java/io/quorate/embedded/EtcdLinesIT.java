@@ -241,6 +241,22 @@ class EtcdLinesIT {
         .hasMessage("UNKNOWN: \"leader\" field must be provided");
   }
 
+  @Test
+  void theValueOfALeaderMayExceedAPage() throws Exception {
+    String value = "v".repeat(1_200_000);
+    var elections = ElectionGrpc.newBlockingStub(first);
+    elections.campaign(CampaignRequest.newBuilder()
+        .setName(utf8("large"))
+        .setLease(lease(0x5a))
+        .setValue(utf8(value))
+        .build());
+    ReceivedResponses<LeaderResponse> seen = new ReceivedResponses<>();
+    ElectionGrpc.newStub(second).observe(leaderOf("large"), seen);
+
+    assertThat(valueOf(elections.leader(leaderOf("large")))).hasSameSizeAs(value);
+    assertThat(valueOf(seen.next())).hasSameSizeAs(value);
+  }
+
   private static String valueOf(LeaderResponse leader) {
     return leader.getKv().getValue().toStringUtf8();
   }

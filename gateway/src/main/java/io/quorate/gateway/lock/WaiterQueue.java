@@ -140,7 +140,7 @@ public final class WaiterQueue {
     }
     CompletableFuture<Void> done =
         new PredecessorWait(client, this::lastBefore, place, call).begin();
-    return done.whenComplete((awaitFirst, failure) -> memory.release(bytes));
+    return done.whenComplete((first, failure) -> memory.release(bytes));
   }
 
   /** Returns the key directly before the place; empty if there is none. */
@@ -157,12 +157,25 @@ public final class WaiterQueue {
 
   /** Returns the first key of the queue. */
   CompletableFuture<RangeResult> first(Bytes name) {
-    return client.range(
-        KeyRange.prefix(prefix(name)),
-        RangeOptions.DEFAULT
-            .sortedBy(SortTarget.CREATE, SortOrder.ASCENDING)
-            .withoutCount()
-            .withLimit(1));
+    return client
+        .range(
+            KeyRange.prefix(prefix(name)),
+            RangeOptions.DEFAULT
+                .sortedBy(SortTarget.CREATE, SortOrder.ASCENDING)
+                .withKeysOnly()
+                .withoutCount()
+                .withLimit(1))
+        .thenCompose(this::withValue);
+  }
+
+  /** A sorted range must fit into one page, and a value may be larger than that. */
+  private CompletableFuture<RangeResult> withValue(RangeResult found) {
+    if (found.kvs().isEmpty()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    return client
+        .range(KeyRange.single(found.kvs().get(0).key()), RangeOptions.DEFAULT.at(found.revision()))
+        .thenApply(read -> new RangeResult(found.revision(), read.kvs(), found.more(), 0));
   }
 
   /** Reads the key of a place. */
