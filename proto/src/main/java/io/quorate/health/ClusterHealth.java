@@ -1,19 +1,13 @@
 package io.quorate.health;
 
-import io.quorate.model.RegionId;
-import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
-import io.quorate.proto.ServerMember;
 import io.quorate.proto.StoreHealthReport;
 import io.quorate.proto.StoreStatus;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The health of a cluster, as a function of what PD's leader knows. PD sends each store its part,
@@ -24,7 +18,7 @@ public final class ClusterHealth {
   private final List<RegionState> regions;
   private final Stores stores;
   private final Majorities majorities;
-  private final ReplicaShares shares;
+  private final RegionTotals totals;
 
   /**
    * @param regions all regions that the caller may see; none before the cluster has its first ones
@@ -33,8 +27,8 @@ public final class ClusterHealth {
     this.cluster = cluster;
     this.regions = List.copyOf(regions);
     this.stores = new Stores(cluster);
-    this.shares = new ReplicaShares(stores, cluster.getReplication(), regions);
-    this.majorities = new Majorities(stores, shares, cluster.getPlacementMembersList(), regions);
+    this.totals = new RegionTotals(stores, cluster.getReplication(), regions);
+    this.majorities = new Majorities(stores, cluster.getPlacementMembersList(), totals);
   }
 
   public ListStoresResponse cluster() {
@@ -51,7 +45,7 @@ public final class ClusterHealth {
 
   /** Returns what needs attention, the worst first. */
   public List<Problem> problems() {
-    return Problems.of(cluster, stores, regions, shares);
+    return Problems.of(cluster, stores, regions, totals);
   }
 
   /** Returns whether all keys are served, and all processes and replicas are in place. */
@@ -101,7 +95,7 @@ public final class ClusterHealth {
 
   /** Returns the number of regions that wait for a replica on the store. */
   public int missingReplicas(long store) {
-    return shares.missing(store);
+    return totals.missing(store);
   }
 
   /** Returns whether the cluster still waits for the stores of its first regions. */
@@ -117,62 +111,7 @@ public final class ClusterHealth {
    * @param term that of the evaluating leader
    */
   public Map<Long, StoreHealthReport> reports(Optional<ClusterHealth> before, long term) {
-    StoreHealthReport.Builder common = StoreHealthReport.newBuilder()
-        .setTerm(term)
-        .setUnavailable(unavailable(before))
-        .setFailuresSurvived(majorities.failuresSurvived());
-    if (cluster.hasNamespace()) {
-      common.setQuota(cluster.getNamespace());
-    }
-    Map<Long, StoreHealthReport> reports = new HashMap<>();
-    for (ServerMember member : ServerMembers.of(cluster)) {
-      reports.put(
-          member.getStoreId(),
-          common
-              .setIncomplete(incomplete(member))
-              .setNeeded(majorities.stopRefusal(member))
-              .build());
-    }
-    return reports;
-  }
-
-  private String unavailable(Optional<ClusterHealth> before) {
-    if (isStarting()) {
-      return "the cluster waits for " + cluster.getReplication().getBootstrapStores() + " stores";
-    }
-    Set<RegionId> lasting = leaderless();
-    lasting.retainAll(before.map(ClusterHealth::leaderless).orElseGet(Set::of));
-    return lasting.isEmpty()
-        ? ""
-        : lasting.size() + " of " + regions.size() + " regions have no leader";
-  }
-
-  private Set<RegionId> leaderless() {
-    return regions.stream()
-        .filter(region -> !region.led())
-        .map(region -> region.descriptor().id())
-        .collect(Collectors.toCollection(HashSet::new));
-  }
-
-  private String incomplete(ServerMember member) {
-    int missing = missingReplicas(member.getStoreId());
-    if (missing > 0) {
-      return missing + " of " + regions.size() + " regions wait for a replica on this store";
-    }
-    if (hasReplacedPlacement(member)) {
-      return "the placement driver that this server replaces still counts for the majority";
-    }
-    return member.getRole() == ServerMember.Role.LEARNER
-        ? ProcessHealth.LEARNER + ": run 'etcdctl member promote "
-            + Long.toHexString(member.getMemberId()) + "'"
-        : "";
-  }
-
-  private boolean hasReplacedPlacement(ServerMember member) {
-    return cluster.getServersList().stream()
-        .filter(old -> old.getMemberId() == member.getMemberId()
-            && old.getRole() == ServerMember.Role.REPLACED)
-        .anyMatch(old -> cluster.getPlacementMembersList().stream()
-            .anyMatch(pd -> pd.getMemberId() == old.getPlacementId() && ServerMembers.isVoter(pd)));
+    return new StoreHealthReports(cluster, totals, majorities)
+        .byStore(before.map(health -> health.totals.leaderless()).orElseGet(Set::of), term);
   }
 }

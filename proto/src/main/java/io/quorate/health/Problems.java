@@ -25,7 +25,7 @@ final class Problems {
 
   /** Returns the problems, the worst first. */
   static List<Problem> of(
-      ListStoresResponse cluster, Stores stores, List<RegionState> regions, ReplicaShares shares) {
+      ListStoresResponse cluster, Stores stores, List<RegionState> regions, RegionTotals totals) {
     Problems problems = new Problems();
     int awaited = cluster.getReplication().getBootstrapStores();
     if (awaited > 0) {
@@ -35,7 +35,7 @@ final class Problems {
               + " stores have joined; the first regions are created when all have",
           "quorate store run --pd …");
     }
-    problems.addRegions(regions, shares);
+    problems.addRegions(regions, totals);
     stores.ids().stream()
         .filter(id -> !stores.isGone(id))
         .forEach(id -> problems.addStore(stores, id));
@@ -58,7 +58,7 @@ final class Problems {
     found.add(new Problem(severity, message, command));
   }
 
-  private void addRegions(List<RegionState> regions, ReplicaShares shares) {
+  private void addRegions(List<RegionState> regions, RegionTotals totals) {
     addRegions(
         regions.stream().filter(region -> !region.led()).toList(),
         Severity.CRITICAL,
@@ -73,7 +73,7 @@ final class Problems {
             .toList(),
         Severity.WARNING,
         "with a replica that does not respond");
-    addRegions(shares.incomplete(), Severity.WARNING, "with a missing replica");
+    addRegions(regions.stream().filter(totals::isIncomplete).toList(), Severity.WARNING, "with a missing replica");
   }
 
   private void addRegions(List<RegionState> affected, Severity severity, String what) {

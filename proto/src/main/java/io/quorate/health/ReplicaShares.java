@@ -3,10 +3,7 @@ package io.quorate.health;
 import io.quorate.model.StoreId;
 import io.quorate.proto.Replication;
 import io.quorate.proto.ServerMember.Role;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Finds the regions that lack a replica, and the stores that they wait for. A store holds its share
@@ -18,23 +15,12 @@ final class ReplicaShares {
   private final List<String> isolation;
   private final int maxReplicas;
   private final List<Long> candidates;
-  private final List<RegionState> incomplete = new ArrayList<>();
-  private final Map<Long, Integer> missing = new HashMap<>();
 
-  ReplicaShares(Stores stores, Replication replication, List<RegionState> regions) {
+  ReplicaShares(Stores stores, Replication replication) {
     this.stores = stores;
     this.isolation = replication.getIsolationLabelsList();
     this.maxReplicas = replication.getMaxReplicas();
     this.candidates = stores.ids().stream().filter(stores::isInService).toList();
-    regions.forEach(this::count);
-  }
-
-  private void count(RegionState region) {
-    List<Long> awaited = awaited(region);
-    awaited.forEach(store -> missing.merge(store, 1, Integer::sum));
-    if (!awaited.isEmpty()) {
-      incomplete.add(region);
-    }
   }
 
   /** Returns the stores that the region waits for. */
@@ -74,17 +60,7 @@ final class ReplicaShares {
 
   private List<String> location(long store) {
     return isolation.stream()
-        .map(label -> stores.status(store).getStore().getLabelsOrDefault(label, ""))
+        .map(label -> stores.labels(store).getOrDefault(label, ""))
         .toList();
-  }
-
-  /** Returns the regions that lack a replica which a store could hold. */
-  List<RegionState> incomplete() {
-    return incomplete;
-  }
-
-  /** Returns the number of regions that wait for the store. */
-  int missing(long store) {
-    return missing.getOrDefault(store, 0);
   }
 }

@@ -21,6 +21,22 @@ final class Stores {
     cluster.getServersList().forEach(server -> roles.put(server.getStoreId(), server.getRole()));
   }
 
+  /** Returns whether every region has the same health with the other stores as with these. */
+  boolean isEqualForRegions(Stores other) {
+    return ids().equals(other.ids())
+        && roles.equals(other.roles)
+        && ids().stream()
+            .allMatch(id -> isLost(id) == other.isLost(id)
+                && isInService(id) == other.isInService(id)
+                && isRunning(id) == other.isRunning(id)
+                && isReliable(id) == other.isReliable(id)
+                && labels(id).equals(other.labels(id)));
+  }
+
+  Map<String, String> labels(long id) {
+    return status(id).getStore().getLabelsMap();
+  }
+
   Set<Long> ids() {
     return byId.keySet();
   }

@@ -1,6 +1,6 @@
 /**
  * The health of a cluster and of a process, from which all ports, commands and metrics respond.
- * Pure.
+ * Without threads, clocks or I/O.
  */
 @Internal
 @NullMarked

@@ -1,6 +1,9 @@
 package io.quorate.placement.registry;
 
+import io.quorate.health.RegionChanges;
 import io.quorate.health.RegionState;
+import io.quorate.model.DeletionQuota;
+import io.quorate.model.RegionId;
 import io.quorate.model.RequestLimits;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
@@ -11,9 +14,13 @@ import io.quorate.proto.RegionAvailability;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Determines the state of stores and regions from the heartbeats that one PD leader has received.
@@ -56,10 +63,26 @@ final class ClusterLiveness {
 
   /** Returns the live stores that are out of disk space, ordered by id. */
   List<StoreId> fullStores() {
-    return image.stores().keySet().stream()
+    return heartbeatTracker.stores().shortOfSpace().stream()
         .filter(store -> isFull(store) && isUp(store))
-        .sorted()
         .toList();
+  }
+
+  /**
+   * Returns the {@link DeletionQuota} of those live stores in service that have less than ample
+   * space, by their ids.
+   */
+  Map<Long, Long> deletionQuotas() {
+    StoreReports reports = heartbeatTracker.stores();
+    Map<Long, Long> quotas = new HashMap<>();
+    for (StoreId id : reports.shortOfSpace()) {
+      StoreDescriptor store = image.stores().get(id);
+      long quota = StoreReports.deletionQuota(reports.stats(id).orElseThrow());
+      if (store != null && store.state() == StoreDescriptor.State.UP && isUp(id) && quota < DeletionQuota.AMPLE) {
+        quotas.put(id.value(), quota);
+      }
+    }
+    return quotas;
   }
 
   /** Returns the number of stores that send heartbeats. */
@@ -95,6 +118,25 @@ final class ClusterLiveness {
 
   List<RegionState> regions() {
     return heartbeatTracker.regions().stream().map(this::state).toList();
+  }
+
+  /** See {@link RegistryHost#takeRegionChanges}. */
+  RegionChanges takeRegionChanges() {
+    heartbeatTracker.expireLeaders(nowNanos, LEADER_SILENCE_MAX.toNanos());
+    Set<StoreId> up =
+        heartbeatTracker.stores().ids().stream().filter(this::isUp).collect(Collectors.toSet());
+    Optional<Set<RegionId>> changed = heartbeatTracker.changes().take(up, fullStores());
+    if (changed.isEmpty()) {
+      return new RegionChanges(/* complete= */ true, regions(), List.of());
+    }
+    List<RegionState> states = new ArrayList<>();
+    List<RegionId> removed = new ArrayList<>();
+    for (RegionId id : changed.get()) {
+      heartbeatTracker
+          .region(id)
+          .ifPresentOrElse(region -> states.add(state(region)), () -> removed.add(id));
+    }
+    return new RegionChanges(/* complete= */ false, states, removed);
   }
 
   private RegionState state(RegionInfo region) {

@@ -15,8 +15,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -75,9 +78,18 @@ public final class HeartbeatTracker {
   private final PendingRegionUpdates waiting = new PendingRegionUpdates();
   /**
    * Time of the last report by the region's leader; absent after it reported the loss of its
-   * leadership.
+   * leadership. The oldest report is the first.
    */
-  private final Map<RegionId, Long> leaderReportedAt = new HashMap<>();
+  private final Map<RegionId, Long> leaderReportedAt = new LinkedHashMap<>();
+
+  private final ChangedRegions changes = new ChangedRegions();
+
+  /** The replicas of each store that were no members of a region in the map at the last search. */
+  private final Map<StoreId, NonMembers> nonMembers = new HashMap<>();
+
+  /** @param heldVersion see {@link StoreReports#heldVersion} */
+  private record NonMembers(long heldVersion, List<RegionId> regions) {}
+
   /** Regions that were merged into others, as those reported. Region ids are never reused. */
   private final Set<RegionId> ended = new HashSet<>();
 
@@ -146,13 +158,15 @@ public final class HeartbeatTracker {
    */
   public Verdict hear(RegionInfo region, List<RegionDescriptor> children, long nowNanos) {
     RegionDescriptor descriptor = region.descriptor();
-    List<RegionDescriptor> overlapping = overlapping(descriptor);
+    RegionInfo known = byId.get(descriptor.id());
+    boolean isKnown = known != null && known.descriptor().equals(descriptor);
+    // The regions of the map do not overlap each other.
+    List<RegionDescriptor> overlapping = isKnown ? new ArrayList<>() : overlapping(descriptor);
     overlapping.addAll(waiting.overlapping(descriptor));
     Optional<String> stale = StaleRegionCheck.refusal(descriptor, overlapping);
     if (stale.isPresent()) {
       return new Verdict.Refused(stale.get());
     }
-    RegionInfo known = byId.get(descriptor.id());
     long term = Math.max(
         known == null ? 0 : known.term(),
         waiting.region(descriptor.id()).map(RegionInfo::term).orElse(0L));
@@ -161,10 +175,16 @@ public final class HeartbeatTracker {
           + " was reported by a leader of term " + region.term() + ", but a leader of term " + term
           + " already reported");
     }
+    if (leaderReportedAt.remove(descriptor.id()) == null) {
+      changes.add(descriptor.id());
+    }
     leaderReportedAt.put(descriptor.id(), nowNanos);
-    if (known != null && known.descriptor().equals(descriptor)) {
+    if (known != null && isKnown) {
       boolean moved = !known.leader().equals(region.leader());
-      place(region);
+      if (moved || !known.health().hasSameReplicaStates(region.health())) {
+        changes.add(descriptor.id());
+      }
+      put(region);
       return new Verdict.Accepted(false, moved, addSplitRegions(children, nowNanos));
     }
     waiting.add(region, children, nowNanos);
@@ -182,8 +202,26 @@ public final class HeartbeatTracker {
       if (region != null
           && region.leader().filter(peer -> peer.store().equals(store)).isPresent()) {
         leaderReportedAt.remove(region.descriptor().id());
+        changes.add(region.descriptor().id());
       }
     }
+  }
+
+  /** Forgets the reports that {@link #isLeaderFresh} no longer accepts, which is a change. */
+  void expireLeaders(long nowNanos, long silenceMaxNanos) {
+    Iterator<Map.Entry<RegionId, Long>> reports = leaderReportedAt.entrySet().iterator();
+    while (reports.hasNext()) {
+      Map.Entry<RegionId, Long> oldest = reports.next();
+      if (nowNanos - oldest.getValue() < silenceMaxNanos) {
+        return;
+      }
+      changes.add(oldest.getKey());
+      reports.remove();
+    }
+  }
+
+  ChangedRegions changes() {
+    return changes;
   }
 
   /**
@@ -251,26 +289,41 @@ public final class HeartbeatTracker {
    */
   public List<Stale> stale(StoreId store, long ageNanos, int max, long nowNanos) {
     List<Stale> stale = new ArrayList<>();
-    stores.held(store).forEach((id, held) -> {
+    for (RegionId id : nonMembers(store)) {
+      StoreReports.Held held = Objects.requireNonNull(stores.held(store).get(id));
       RegionInfo region = byId.get(id);
-      if (stale.size() < max
-          && region == null
-          && ended.contains(id)
-          && nowNanos - held.sinceNanos() >= ageNanos) {
-        stale.add(new Stale(id, Optional.empty(), held.replica()));
+      if (stale.size() == max || nowNanos - held.sinceNanos() < ageNanos) {
+        continue;
       }
-      if (stale.size() < max
-          && region != null
+      if (region == null && ended.contains(id)) {
+        stale.add(new Stale(id, Optional.empty(), held.replica()));
+      } else if (region != null
           && waiting.region(id).isEmpty()
           && region.leader().isPresent()
-          && held.replica() != 0
-          && nowNanos - held.sinceNanos() >= ageNanos
-          && region.descriptor().peers().stream()
-              .noneMatch(peer -> peer.replica() == held.replica())) {
+          && held.replica() != 0) {
         stale.add(new Stale(id, Optional.of(region.descriptor().epoch()), held.replica()));
       }
-    });
+    }
     return stale;
+  }
+
+  /** Searches the store's replicas only if they or the descriptors in the map have changed. */
+  private List<RegionId> nonMembers(StoreId store) {
+    NonMembers known = nonMembers.get(store);
+    if (known != null && known.heldVersion() == stores.heldVersion(store)) {
+      return known.regions();
+    }
+    List<RegionId> found = new ArrayList<>();
+    stores.held(store).forEach((id, held) -> {
+      RegionInfo region = byId.get(id);
+      if (region == null
+          || region.descriptor().peers().stream()
+              .noneMatch(peer -> peer.replica() == held.replica())) {
+        found.add(id);
+      }
+    });
+    nonMembers.put(store, new NonMembers(stores.heldVersion(store), found));
+    return found;
   }
 
   /**
@@ -352,10 +405,14 @@ public final class HeartbeatTracker {
     return overlapping;
   }
 
+  /** Adds a region with a new descriptor, and removes those that it replaces. */
   private void place(RegionInfo region) {
+    nonMembers.clear();
+    changes.add(region.descriptor().id());
     for (RegionDescriptor overlapping : overlapping(region.descriptor())) {
       RegionInfo gone = byId.remove(overlapping.id());
       if (gone != null) {
+        changes.add(overlapping.id());
         byStart.remove(gone.descriptor().range().start());
         if (!overlapping.id().equals(region.descriptor().id())) {
           leaderReportedAt.remove(overlapping.id());
@@ -363,6 +420,10 @@ public final class HeartbeatTracker {
         }
       }
     }
+    put(region);
+  }
+
+  private void put(RegionInfo region) {
     byId.put(region.descriptor().id(), region);
     byStart.put(region.descriptor().range().start(), region);
   }

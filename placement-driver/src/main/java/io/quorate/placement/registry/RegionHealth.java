@@ -56,6 +56,11 @@ public record RegionHealth(
         heartbeat.getAppliedIndex());
   }
 
+  /** Returns whether the same replicas are down, and the same ones lag. */
+  boolean hasSameReplicaStates(RegionHealth other) {
+    return downSince.keySet().equals(other.downSince.keySet()) && pending.equals(other.pending);
+  }
+
   public boolean isWhole() {
     return downSince.isEmpty() && pending.isEmpty();
   }

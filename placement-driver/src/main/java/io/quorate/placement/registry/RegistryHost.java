@@ -1,6 +1,7 @@
 package io.quorate.placement.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.health.RegionChanges;
 import io.quorate.health.RegionState;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -277,8 +278,9 @@ public final class RegistryHost {
         .setCompacted(now.marks().compacted())
         .setFloor(now.floor());
     if (heartbeatTracker != null) {
-      health(heartbeatTracker).fullStores().forEach(full -> response.addFullStores(full.value()));
-      response.putAllDeletionRoom(LowDisks.deletionQuota(heartbeatTracker, alive()));
+      ClusterLiveness health = health(heartbeatTracker);
+      health.fullStores().forEach(full -> response.addFullStores(full.value()));
+      response.putAllDeletionRoom(health.deletionQuotas());
     }
     if (heartbeatTracker != null && heartbeatTracker.stores().hasReported(store)) {
       for (BootstrapRegion missing :
@@ -442,6 +444,14 @@ public final class RegistryHost {
   /** Returns all regions in key order; empty if this member is not the leader. */
   public synchronized Optional<List<RegionState>> regionStates() {
     return Optional.ofNullable(heartbeatTracker).map(open -> health(open).regions());
+  }
+
+  /**
+   * Returns the regions whose state may have changed since the last call, and all of them at the
+   * first call of a term; empty if this member is not the leader. For one caller only.
+   */
+  public synchronized Optional<RegionChanges> takeRegionChanges() {
+    return Optional.ofNullable(heartbeatTracker).map(open -> health(open).takeRegionChanges());
   }
 
   /** Returns the available stores for the first regions, ordered by id. */

@@ -1,5 +1,6 @@
 package io.quorate.placement.registry;
 
+import io.quorate.model.DeletionQuota;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * What each store has reported about itself in the term of a PD leader: its statistics, its
@@ -27,9 +30,10 @@ public final class StoreReports {
    * Last report of a store.
    *
    * @param workingNanos time of its last report without a stalled disk, or of its first report
+   * @param heldVersion increases whenever {@code held} changes
    */
   private record StoreReport(
-      long lastReceivedNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held) {}
+      long lastReceivedNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held, long heldVersion) {}
 
   /** A replica on a store. The id is 0 if the store did not report it. */
   record Held(long replica, long sinceNanos) {}
@@ -41,6 +45,14 @@ public final class StoreReports {
 
   private final Map<StoreId, List<BootstrapRegion>> foundingByStore = new HashMap<>();
   private List<BootstrapRegion> founding = List.of();
+
+  /** The results of {@link #missing} for the replicas of each store and for these regions. */
+  private final Map<StoreId, List<BootstrapRegion>> missing = new HashMap<>();
+
+  private Map<RegionId, RegionDescriptor> recorded = Map.of();
+
+  /** Stores that are full, or have less than ample space for deletions. */
+  private final SortedSet<StoreId> shortOfSpace = new TreeSet<>();
 
   /**
    * @param openedNanos start of the leader's term; stores without a heartbeat count as silent since
@@ -60,15 +72,46 @@ public final class StoreReports {
       StoreId store, StoreStats stats, Map<RegionId, Long> held, boolean full, long nowNanos) {
     StoreReport known = stores.get(store);
     Map<RegionId, Held> before = held(store);
-    Map<RegionId, Held> all = full ? new HashMap<>() : new HashMap<>(before);
-    stats.getTombstonesList().forEach(region -> all.remove(new RegionId(region)));
+    Map<RegionId, Held> added = new HashMap<>();
     held.forEach((region, replica) -> {
       Held same = before.get(region);
       boolean sameReplica = same != null && (replica == 0 || same.replica() == replica);
-      all.put(region, sameReplica ? same : new Held(replica, nowNanos));
+      added.put(region, sameReplica ? same : new Held(replica, nowNanos));
     });
+    Map<RegionId, Held> all = full || known == null ? new HashMap<>() : before;
+    boolean changed = full;
+    for (long region : stats.getTombstonesList()) {
+      changed |= all.remove(new RegionId(region)) != null;
+    }
+    for (Map.Entry<RegionId, Held> one : added.entrySet()) {
+      changed |= !one.getValue().equals(all.put(one.getKey(), one.getValue()));
+    }
+    if (changed) {
+      missing.remove(store);
+    }
     long working = known != null && stats.getDiskStalled() ? known.workingNanos() : nowNanos;
-    stores.put(store, new StoreReport(nowNanos, working, stats, all));
+    stores.put(
+        store, new StoreReport(nowNanos, working, stats, all, heldVersion(store) + (changed ? 1 : 0)));
+    if (stats.getOutOfSpace() || deletionQuota(stats) < DeletionQuota.AMPLE) {
+      shortOfSpace.add(store);
+    } else {
+      shortOfSpace.remove(store);
+    }
+  }
+
+  static long deletionQuota(StoreStats stats) {
+    return DeletionQuota.of(stats.getAvailableBytes(), stats.getReserveBytes());
+  }
+
+  /** Returns the stores that last reported a full disk or a limited {@link DeletionQuota}. */
+  SortedSet<StoreId> shortOfSpace() {
+    return shortOfSpace;
+  }
+
+  /** Returns a number that changes with the replicas on the store. */
+  long heldVersion(StoreId store) {
+    StoreReport reported = stores.get(store);
+    return reported == null ? 0 : reported.heldVersion();
   }
 
   /** Replaces the list of corrupt replicas of the store, by region. */
@@ -119,12 +162,18 @@ public final class StoreReports {
    * @param max maximum number of regions
    */
   public List<BootstrapRegion> missing(ClusterImage image, StoreId store, int max) {
-    Set<RegionId> held = held(store).keySet();
-    return foundedOn(image, store).stream()
-        .filter(region -> !held.contains(region.descriptor().id()))
-        .filter(region -> stillPeer(image, region, store))
-        .limit(max)
-        .toList();
+    // Both comparisons are immediate while the image shares these parts with the previous one.
+    if (!image.regions().equals(recorded) || !image.founding().equals(founding)) {
+      missing.clear();
+    }
+    recorded = image.regions();
+    List<BootstrapRegion> all = missing.computeIfAbsent(
+        store,
+        any -> foundedOn(image, store).stream()
+            .filter(region -> !held(store).containsKey(region.descriptor().id()))
+            .filter(region -> stillPeer(image, region, store))
+            .toList());
+    return all.subList(0, Math.min(max, all.size()));
   }
 
   /** Without the index, every heartbeat would scan the first regions of all stores. */

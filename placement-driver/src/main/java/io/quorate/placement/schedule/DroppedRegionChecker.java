@@ -28,6 +28,9 @@ public final class DroppedRegionChecker {
    */
   public static List<Operator> plan(
       ClusterView view, ScheduleConfig config, Set<RegionId> emptied) {
+    if (emptied.isEmpty()) {
+      return List.of();
+    }
     int capacity = config.count(Setting.MERGE_SCHEDULE_LIMIT) - view.running(Operator.Kind.MERGE);
     SchedulingPlan plan = new SchedulingPlan(view);
     for (int i = 1; i < view.regionCount() && plan.planned().size() < capacity; i++) {

@@ -1,6 +1,8 @@
 package io.quorate.placement.node.member;
 
 import io.quorate.health.ClusterHealth;
+import io.quorate.health.HealthTracker;
+import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceSizes;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -35,8 +38,9 @@ public final class HealthHost {
   private volatile boolean bootstrapped;
   private volatile Runnable refresh = () -> {};
 
-  /** Confined to the thread that calls {@link #check}. */
-  private Optional<ClusterHealth> previous = Optional.empty();
+  // Confined to the thread that calls check and publish.
+  private final HealthTracker tracker = new HealthTracker();
+  private Set<RegionId> leaderlessBefore = Set.of();
 
   /** @param members returns the PD group as its leader sees it */
   public HealthHost(
@@ -48,23 +52,28 @@ public final class HealthHost {
 
   /** The periodic evaluation. */
   void check() {
-    previous = publish();
+    publish();
+    leaderlessBefore = reports.isEmpty() ? Set.of() : tracker.leaderless();
   }
 
-  /** Evaluates the health, and sends each store its report if that has changed. */
-  Optional<ClusterHealth> publish() {
+  /** Updates the health from the changes, and sends each store its report if that has changed. */
+  void publish() {
     // Read first: a report must not name a later term than that of its evaluation.
     long term = group.log().leadership().term();
-    Optional<ClusterHealth> now = evaluate();
-    bootstrapped = now.filter(health -> !health.isStarting()).isPresent();
+    // In this order: a cluster that counts as bootstrapped has regions.
+    Optional<ListStoresResponse> cluster = listing();
+    Optional<Map<Long, StoreHealthReport>> now = cluster.flatMap(stores -> group
+        .registry()
+        .takeRegionChanges()
+        .map(changes -> tracker.update(stores, changes, leaderlessBefore, term)));
+    bootstrapped = now.isPresent() && cluster.orElseThrow().getReplication().getBootstrapStores() == 0;
     Map<Long, StoreHealthReport> before = reports;
-    reports = now.map(health -> health.reports(previous, term)).orElse(Map.of());
+    reports = now.orElse(Map.of());
     reports.forEach((store, report) -> {
       if (!withoutSize(report).equals(withoutSize(before.getOrDefault(store, NOT_EVALUATED)))) {
         group.registry().order(new StoreId(store), List.of());
       }
     });
-    return now;
   }
 
   private static StoreHealthReport withoutSize(StoreHealthReport report) {
