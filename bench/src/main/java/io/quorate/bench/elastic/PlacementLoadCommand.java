@@ -45,6 +45,9 @@ public final class PlacementLoadCommand implements Callable<Integer> {
       description = "Number of simulated stores (default ${DEFAULT-VALUE}).")
   int count;
 
+  @Option(names = "--idle", description = "Send only heartbeats.")
+  boolean onlyHeartbeats;
+
   @Mixin
   private Measurement measurement = new Measurement();
 
@@ -70,13 +73,21 @@ public final class PlacementLoadCommand implements Callable<Integer> {
       List<Located> regions = stores.get(0).placement().listRegions().join();
       CompletableFuture.runAsync(() -> stores.forEach(store -> store.lead(regions)), heartbeats)
           .get();
-      return measure(stores, regions);
+      long errors = 0;
+      if (onlyHeartbeats) {
+        Thread.sleep(measurement.warmUp().toMillis());
+      } else {
+        errors = measureRequests(stores, regions);
+      }
+      measureIdle(regions.size());
+      return errors == 0 ? 0 : 1;
     } finally {
       heartbeats.interrupt(Duration.ZERO);
     }
   }
 
-  private int measure(List<SimulatedStore> stores, List<Located> regions)
+  /** Returns the number of failed requests. */
+  private long measureRequests(List<SimulatedStore> stores, List<Located> regions)
       throws InterruptedException {
     // A store has one request for revisions in flight, which serves all its regions.
     Queue<SimulatedStore> idle = new ConcurrentLinkedQueue<>(stores);
@@ -95,17 +106,20 @@ public final class PlacementLoadCommand implements Callable<Integer> {
             .get(random.nextInt(count))
             .placement()
             .lookup(regions.get(random.nextInt(regions.size())).region().range().start()));
+    return revisions.errors() + lookups.errors();
+  }
+
+  private void measureIdle(int regions) throws InterruptedException {
     ProcessCost before = ProcessCost.of(measurement.pids());
     Thread.sleep(measurement.time().toMillis());
     System.out.printf(
         Locale.ROOT,
         "heartbeats and scheduling of %d stores with %d regions: %.1f %% of a core%n",
         count,
-        regions.size(),
+        regions,
         100.0
             * ProcessCost.of(measurement.pids()).since(before).cpuMillis()
             / measurement.time().toMillis());
-    return revisions.errors() + lookups.errors() == 0 ? 0 : 1;
   }
 
   private LoadResult run(String name, int clients, LoadGenerator.Request request)

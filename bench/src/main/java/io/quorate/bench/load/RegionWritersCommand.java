@@ -5,6 +5,7 @@ import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -23,6 +24,8 @@ import picocli.CommandLine.Option;
         "Puts random values until it is stopped, with closed-loop clients that each stay in one region, unless --any-region is set.",
     mixinStandardHelpOptions = true)
 public final class RegionWritersCommand implements Callable<Integer> {
+  private static final long PROGRESS_MILLIS = 200;
+
   @Mixin
   private ConnectionOptions target = new ConnectionOptions();
 
@@ -40,6 +43,11 @@ public final class RegionWritersCommand implements Callable<Integer> {
       description = "Each client writes to all keys. Then --clients is their total number.")
   boolean anyRegion;
 
+  @Option(
+      names = "--progress",
+      description = "Print the number of acknowledged puts five times a second.")
+  boolean progress;
+
   @Override
   public Integer call() throws InterruptedException {
     try (QuorateClient client = target.open()) {
@@ -50,13 +58,18 @@ public final class RegionWritersCommand implements Callable<Integer> {
           : client.placement().listRegions().join().stream()
               .map(region -> region.region().range())
               .toList();
+      List<LoadGenerator> loads = new ArrayList<>();
       for (KeyRange range : ranges) {
         List<Bytes> own = keys.stream().filter(range::contains).toList();
         if (!own.isEmpty()) {
-          new LoadGenerator(clients)
+          loads.add(new LoadGenerator(clients)
               .startClients(random -> client.put(
-                  own.get(random.nextInt(own.size())), Bytes.wrap(data.value(0, random))));
+                  own.get(random.nextInt(own.size())), Bytes.wrap(data.value(0, random)))));
         }
+      }
+      while (progress) {
+        System.out.println(loads.stream().mapToLong(LoadGenerator::successes).sum());
+        Thread.sleep(PROGRESS_MILLIS);
       }
       new CountDownLatch(1).await();
     }
