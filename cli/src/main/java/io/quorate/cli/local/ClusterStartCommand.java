@@ -81,6 +81,7 @@ final class ClusterStartCommand implements Callable<Integer> {
     ClusterWatchLoop watch = new ClusterWatchLoop(cluster, layout);
     watch.startInOrder(started, fresh.timeout());
     watch.awaitServing(fresh.timeout());
+    watch.awaitPlacementDrivers(started, fresh.timeout());
     output.print(
         new ClusterReport(cluster, layout).toJson(),
         out -> out.println("cluster in " + cluster.directory() + ": " + started.size() + " of "

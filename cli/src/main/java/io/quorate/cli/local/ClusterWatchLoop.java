@@ -7,11 +7,16 @@ import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.NotServingException;
 import io.quorate.embedded.ReadinessLoop;
+import io.quorate.model.ServerMembers;
+import io.quorate.proto.MemberStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Starts processes of a local cluster, and waits until it is ready or one of them has died. Blocks
@@ -58,39 +63,68 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
    * @param needed further processes whose end ends the wait
    */
   void awaitJoined(List<String> stores, List<String> needed, Duration timeout) {
-    if (stores.isEmpty()) {
-      return;
+    if (!stores.isEmpty()) {
+      await(timeout, Stream.concat(needed.stream(), stores.stream()).toList(), client -> notJoined(client, stores));
     }
+  }
+
+  /**
+   * Waits until the placement drivers of these processes respond to their leader. The cluster
+   * serves before, if the others are a majority.
+   */
+  void awaitPlacementDrivers(List<String> names, Duration timeout) {
+    if (layout.pds() > 1) {
+      await(timeout, names, client -> silentPlacementDriver(client, names));
+    }
+  }
+
+  /** @param needed processes whose end ends the wait */
+  private void await(Duration timeout, List<String> needed, Function<QuorateClient, String> problem) {
     long deadline = System.nanoTime() + timeout.toNanos();
     try (QuorateClient client = open()) {
       while (true) {
-        String problem = notJoined(client, stores);
-        if (problem.isEmpty()) {
+        String last;
+        try {
+          last = problem.apply(client);
+        } catch (CompletionException e) {
+          last = Failure.of(e).message();
+        }
+        if (last.isEmpty()) {
           return;
         }
         requireRunning(needed);
-        requireRunning(stores);
         if (System.nanoTime() - deadline >= 0) {
-          throw new NotServingException("the cluster is not ready within --timeout: " + problem);
+          throw new NotServingException("the cluster is not ready within --timeout: " + last);
         }
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     }
   }
 
+  private String silentPlacementDriver(QuorateClient client, List<String> names) {
+    List<String> silent = client.placement().stores().join().getPlacementMembersList().stream()
+        .filter(member -> ServerMembers.isVoter(member) && !member.getUp())
+        .map(MemberStatus::getAddress)
+        .toList();
+    return IntStream.rangeClosed(1, layout.pds())
+        .filter(member -> silent.contains(
+            layout.servers() ? layout.storePeerAddress(member) : layout.pdAddress(member)))
+        .mapToObj(layout::pdName)
+        .filter(names::contains)
+        .findFirst()
+        .map(name -> "the placement driver of " + name + " does not respond to its leader")
+        .orElse("");
+  }
+
   private String notJoined(QuorateClient client, List<String> stores) {
-    try {
-      List<String> listed = client.placement().listStores().join().stream()
-          .map(store -> store.getStore().getClientAddress())
-          .toList();
-      return stores.stream()
-          .filter(name -> !listed.contains(layout.storeAddress(ClusterLayout.numberOf(name))))
-          .findFirst()
-          .map(name -> name + " has not joined")
-          .orElse("");
-    } catch (CompletionException e) {
-      return Failure.of(e).message();
-    }
+    List<String> listed = client.placement().listStores().join().stream()
+        .map(store -> store.getStore().getClientAddress())
+        .toList();
+    return stores.stream()
+        .filter(name -> !listed.contains(layout.storeAddress(ClusterLayout.numberOf(name))))
+        .findFirst()
+        .map(name -> name + " has not joined")
+        .orElse("");
   }
 
   /** Opens a client with the rights of the cluster's own processes. */

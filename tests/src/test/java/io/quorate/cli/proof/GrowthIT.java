@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Launcher;
 import io.quorate.cli.Quorate;
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.local.ClusterHost;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.QuorateClient;
+import io.quorate.proto.MemberStatus;
 import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +95,20 @@ class GrowthIT {
   /** The start of a store's line in {@code store list}. */
   private String row(int store) {
     return "(?m)^" + store + " +UP +127.0.0.1:" + (port + 10 * (store - 1));
+  }
+
+  @Test
+  void aRestartedServerIsReadyOnlyWithItsPlacementDriver() {
+    String start = "cluster start --dir " + cluster() + " --timeout 3m";
+    succeeds(start + " --servers --pds 3 --base-port " + port);
+    new ClusterHost(cluster()).process("server-3").stop(Duration.ZERO);
+
+    try (QuorateClient client = QuorateClient.open(ClientConfig.of("127.0.0.1:" + port))) {
+      assertThat(succeeds(start)).contains("1 of 3 processes started");
+      assertThat(client.placement().stores().join().getPlacementMembersList())
+          .hasSize(3)
+          .allMatch(MemberStatus::getUp);
+    }
   }
 
   @Test
