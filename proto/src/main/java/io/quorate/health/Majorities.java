@@ -8,7 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Counts the voters that each Raft group can spare: every region, and the PD group. Valid while the totals of the regions do not change. */
+/**
+ * Counts the voters that each Raft group can spare: every region, and the PD group. Valid while the
+ * totals of the regions do not change.
+ */
 public final class Majorities {
   private final Stores stores;
   private final RegionTotals regions;
@@ -69,7 +72,8 @@ public final class Majorities {
                 && stores.isInService(other)
                 && stores.isReliable(other)
                 && stores.role(other) == ServerMember.Role.VOTER);
-    SortedSet<Long> failing = regions.groups()
+    SortedSet<Long> failing = regions
+        .groups()
         .filter(region -> !region.survivesRemovalOf(store))
         .filter(region -> !(movable && region.voters().size() == 1))
         .map(VoterGroup::id)

@@ -73,7 +73,10 @@ final class Problems {
             .toList(),
         Severity.WARNING,
         "with a replica that does not respond");
-    addRegions(regions.stream().filter(totals::isIncomplete).toList(), Severity.WARNING, "with a missing replica");
+    addRegions(
+        regions.stream().filter(totals::isIncomplete).toList(),
+        Severity.WARNING,
+        "with a missing replica");
   }
 
   private void addRegions(List<RegionState> affected, Severity severity, String what) {

@@ -70,7 +70,8 @@ final class RegionTotals {
     count(bySpare, group.spare(), 1);
     group
         .needed()
-        .forEach(store -> dependents.computeIfAbsent(store, any -> new TreeSet<>()).add(id.value()));
+        .forEach(
+            store -> dependents.computeIfAbsent(store, any -> new TreeSet<>()).add(id.value()));
   }
 
   void remove(RegionId id) {

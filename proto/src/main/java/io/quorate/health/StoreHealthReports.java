@@ -41,7 +41,8 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
     if (awaited > 0) {
       return "the cluster waits for " + awaited + " stores";
     }
-    long lasting = regions.leaderless().stream().filter(leaderlessBefore::contains).count();
+    long lasting =
+        regions.leaderless().stream().filter(leaderlessBefore::contains).count();
     return lasting == 0 ? "" : lasting + " of " + regions.size() + " regions have no leader";
   }
 

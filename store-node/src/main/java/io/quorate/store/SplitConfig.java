@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param limits sizes and loads that cause a split
  * @param sizeEvery interval of the size checks ({@code split-check-interval})
- * @param loadEvery interval of the load checks; a region is split after ten consecutive checks
+ * @param loadEvery interval of the load checks; PD splits a region after ten consecutive checks
  *     above the limit
  * @param maxVersions maximum number of versions to scan in one check of a region's data
  * @param timeout timeout of each step of a split

@@ -198,8 +198,7 @@ public final class StoreNode implements AutoCloseable {
 
     RecoveryOrders recovery = recoveryOrders();
     heartbeats = closeLater(heartbeatLoop(recovery));
-    splits = closeLater(new SplitLoop(
-        config.split(), engine, placement, heartbeats.partsByLoad(), heartbeats.loadSplitKeys()));
+    splits = closeLater(new SplitLoop(config.split(), engine, placement, heartbeats.busyRegions()));
     namespaces.loops().forEach(parts::push);
     commands = closeLater(commandLoop(recovery));
     reporter.reportTo(heartbeats);

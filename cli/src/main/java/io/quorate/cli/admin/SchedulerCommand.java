@@ -47,7 +47,7 @@ public final class SchedulerCommand implements Runnable {
       name = "pause",
       description = {
         "Pauses a scheduler. Its current operators continue (see 'quorate operator cancel').",
-        "A new PD leader does not keep the pause."
+        "A new PD leader keeps the pause."
       })
   int pause(
       @Mixin ClientOptions cluster,

@@ -64,7 +64,10 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
    */
   void awaitJoined(List<String> stores, List<String> needed, Duration timeout) {
     if (!stores.isEmpty()) {
-      await(timeout, Stream.concat(needed.stream(), stores.stream()).toList(), client -> notJoined(client, stores));
+      await(
+          timeout,
+          Stream.concat(needed.stream(), stores.stream()).toList(),
+          client -> notJoined(client, stores));
     }
   }
 
@@ -79,7 +82,8 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
   }
 
   /** @param needed processes whose end ends the wait */
-  private void await(Duration timeout, List<String> needed, Function<QuorateClient, String> problem) {
+  private void await(
+      Duration timeout, List<String> needed, Function<QuorateClient, String> problem) {
     long deadline = System.nanoTime() + timeout.toNanos();
     try (QuorateClient client = open()) {
       while (true) {

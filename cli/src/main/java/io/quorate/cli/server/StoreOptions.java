@@ -124,7 +124,7 @@ final class StoreOptions {
       paramLabel = "N",
       defaultValue = "20000",
       description =
-          "Requests per second above which a region is split into halves of equal load. Default: ${DEFAULT-VALUE}.")
+          "Requests per second that one region may carry. PD splits a region above it, even if no store is saturated. Default: ${DEFAULT-VALUE}.")
   private long splitLoad;
 
   @Option(
@@ -133,7 +133,7 @@ final class StoreOptions {
       defaultValue = "30MiB",
       converter = Quantities.Size.class,
       description =
-          "Request bytes per second above which a region is split into halves of equal load. Default: ${DEFAULT-VALUE}.")
+          "Request bytes per second that one region may carry, like --split-load-threshold. Default: ${DEFAULT-VALUE}.")
   private long splitLoadBytes;
 
   @Option(

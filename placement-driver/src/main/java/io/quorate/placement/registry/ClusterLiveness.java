@@ -78,7 +78,10 @@ final class ClusterLiveness {
     for (StoreId id : reports.shortOfSpace()) {
       StoreDescriptor store = image.stores().get(id);
       long quota = StoreReports.deletionQuota(reports.stats(id).orElseThrow());
-      if (store != null && store.state() == StoreDescriptor.State.UP && isUp(id) && quota < DeletionQuota.AMPLE) {
+      if (store != null
+          && store.state() == StoreDescriptor.State.UP
+          && isUp(id)
+          && quota < DeletionQuota.AMPLE) {
         quotas.put(id.value(), quota);
       }
     }

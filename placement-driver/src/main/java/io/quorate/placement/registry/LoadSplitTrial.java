@@ -11,7 +11,9 @@ import io.quorate.model.RegionId;
  * @param part region that was split off
  * @param requestsBefore requests per second before the split
  * @param startedNanos when PD heard of the split
+ * @deprecated PD splits a region only if that can spread its load, and undoes no such split early
  */
+@Deprecated
 public record LoadSplitTrial(RegionId part, double requestsBefore, long startedNanos) {
   /** Leaders have been balanced by then. */
   static final long LENGTH_NANOS = 60_000_000_000L;

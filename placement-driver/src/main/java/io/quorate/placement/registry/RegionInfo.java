@@ -86,7 +86,7 @@ public record RegionInfo(
         heartbeat.getApproximateBytes(),
         heartbeat.getApproximateKeys(),
         RegionHealth.of(heartbeat, before, nowNanos),
-        RegionLoad.of(heartbeat, before, nowNanos),
+        RegionLoad.of(heartbeat, before),
         heartbeat.getLeases());
   }
 

@@ -2,7 +2,6 @@ package io.quorate.placement.registry;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionEpoch;
-import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.RegionHeartbeat;
 import io.quorate.proto.RegionTraffic;
@@ -19,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param samples number of heartbeats that it was taken from
  * @param writtenKeys by clients
  * @param readKeys by clients
- * @param trial last split of the region that was made to spread load; null if there was none
+ * @param trial deprecated; null in every load that PD derives from heartbeats
  * @param recentBytes read and written bytes of the last heartbeats, not smoothed, the newest last;
  *     since the last change of leader or epoch
  * @param mean over minutes
  * @param splitKey divides the requests in halves; empty if no such key is known
+ * @param atLimit whether its store reports that it carries as much as one region may
  */
+@SuppressWarnings("deprecation") // The component trial was released.
 public record RegionLoad(
     double writtenBytes,
     double readBytes,
@@ -34,7 +35,8 @@ public record RegionLoad(
     @Nullable LoadSplitTrial trial,
     List<Double> recentBytes,
     MeanLoad mean,
-    Bytes splitKey) {
+    Bytes splitKey,
+    boolean atLimit) {
   /** Maximum size of {@link #recentBytes}. */
   public static final int RECENT = 6;
 
@@ -63,7 +65,8 @@ public record RegionLoad(
         trial,
         Collections.nCopies(Math.min(samples, RECENT), writtenBytes + readBytes),
         MeanLoad.constant(writtenBytes, readBytes, samples),
-        Bytes.EMPTY);
+        Bytes.EMPTY,
+        /* atLimit= */ false);
   }
 
   /** Creates a load of which only the bytes are known. */
@@ -77,22 +80,17 @@ public record RegionLoad(
     this(writtenBytes, readBytes, samples, writtenKeys, readKeys, null);
   }
 
-  static RegionLoad of(RegionHeartbeat heartbeat, @Nullable RegionInfo before, long nowNanos) {
+  static RegionLoad of(RegionHeartbeat heartbeat, @Nullable RegionInfo before) {
     RegionLoad known = before == null ? NONE : before.load();
-    LoadSplitTrial trial =
-        heartbeat.getSplitByLoad() && heartbeat.getBornCount() > 0 && known.requests() > 0
-            ? new LoadSplitTrial(
-                new RegionId(heartbeat.getBorn(0).getRegionId()), known.requests(), nowNanos)
-            : known.trial;
     RegionEpoch epoch = Wire.epoch(heartbeat.getRegion().getEpoch());
     boolean unchanged = before != null
         && before.term() == heartbeat.getTerm()
         && before.descriptor().epoch().equals(epoch);
     RegionLoad load = known.with(
-        trial,
         unchanged ? known.recentBytes : List.of(),
         known.mean,
-        Bytes.of(heartbeat.getLoadSplitKey()));
+        Bytes.of(heartbeat.getLoadSplitKey()),
+        heartbeat.getAtLoadLimit());
     // A report of a change has no sample. The clients of a new leader are the same, and a load
     // that fell to zero with each transfer would attract further moves.
     if (heartbeat.getIntervalMs() > 0) {
@@ -105,13 +103,21 @@ public record RegionLoad(
     }
     return before == null || before.descriptor().epoch().version() == epoch.version()
         ? load
-        : load.with(trial, load.recentBytes, load.mean.outdated(), load.splitKey);
+        : load.with(load.recentBytes, load.mean.outdated(), load.splitKey, load.atLimit);
   }
 
-  private RegionLoad with(
-      @Nullable LoadSplitTrial newTrial, List<Double> recent, MeanLoad newMean, Bytes key) {
+  private RegionLoad with(List<Double> recent, MeanLoad newMean, Bytes key, boolean limit) {
     return new RegionLoad(
-        writtenBytes, readBytes, samples, writtenKeys, readKeys, newTrial, recent, newMean, key);
+        writtenBytes,
+        readBytes,
+        samples,
+        writtenKeys,
+        readKeys,
+        trial,
+        recent,
+        newMean,
+        key,
+        limit);
   }
 
   /** Returns the load with the rates of one more heartbeat. */
@@ -127,7 +133,8 @@ public record RegionLoad(
         trial,
         recent.subList(Math.max(0, recent.size() - RECENT), recent.size()),
         mean.plus(written, read),
-        splitKey);
+        splitKey,
+        atLimit);
   }
 
   private double smooth(double now, double before) {

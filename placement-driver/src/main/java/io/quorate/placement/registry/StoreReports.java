@@ -33,7 +33,11 @@ public final class StoreReports {
    * @param heldVersion increases whenever {@code held} changes
    */
   private record StoreReport(
-      long lastReceivedNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held, long heldVersion) {}
+      long lastReceivedNanos,
+      long workingNanos,
+      StoreStats stats,
+      Map<RegionId, Held> held,
+      long heldVersion) {}
 
   /** A replica on a store. The id is 0 if the store did not report it. */
   record Held(long replica, long sinceNanos) {}
@@ -91,7 +95,8 @@ public final class StoreReports {
     }
     long working = known != null && stats.getDiskStalled() ? known.workingNanos() : nowNanos;
     stores.put(
-        store, new StoreReport(nowNanos, working, stats, all, heldVersion(store) + (changed ? 1 : 0)));
+        store,
+        new StoreReport(nowNanos, working, stats, all, heldVersion(store) + (changed ? 1 : 0)));
     if (stats.getOutOfSpace() || deletionQuota(stats) < DeletionQuota.AMPLE) {
       shortOfSpace.add(store);
     } else {

@@ -186,6 +186,7 @@ public final class BalanceRegions implements Scheduler {
       if (OperatorBuilder.refusal(schedulingPlan, scheduleConfig, isolation, others, region, target)
               == null
           && isolation.score(target, others) >= apart
+          && isWorthMoving(schedulingPlan, scheduleConfig, region, source, target)
           && imbalance.isLoweredBy(region, source, target)) {
         return planned(
             schedulingPlan, region, peer, schedulingPlan.store(target).id(), difference);
@@ -193,6 +194,17 @@ public final class BalanceRegions implements Scheduler {
     }
     return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "
         + OperatorBuilder.whyNoTarget(schedulingPlan, scheduleConfig, isolation, others, region));
+  }
+
+  /**
+   * An almost empty region cannot make up for large ones. It moves only to even out the numbers of
+   * replicas, or away from a disk that fills up.
+   */
+  private static boolean isWorthMoving(
+      SchedulingPlan plan, ScheduleConfig config, RegionInfo region, int from, int to) {
+    return region.approximateBytes() >= ClusterView.SIZE_MIN
+        || plan.store(from).tally().replicas() > plan.store(to).tally().replicas() + 1
+        || weight(plan.store(from), config) > weight(plan.store(to), config);
   }
 
   private static SchedulingDecision planned(

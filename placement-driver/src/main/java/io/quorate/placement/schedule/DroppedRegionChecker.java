@@ -31,9 +31,9 @@ public final class DroppedRegionChecker {
     if (emptied.isEmpty()) {
       return List.of();
     }
-    int capacity = config.count(Setting.MERGE_SCHEDULE_LIMIT) - view.running(Operator.Kind.MERGE);
+    int limit = config.count(Setting.MERGE_SCHEDULE_LIMIT);
     SchedulingPlan plan = new SchedulingPlan(view);
-    for (int i = 1; i < view.regionCount() && plan.planned().size() < capacity; i++) {
+    for (int i = 1; i < view.regionCount(); i++) {
       RegionInfo left = view.region(i - 1);
       RegionInfo right = view.region(i);
       if (emptied.contains(right.descriptor().id())
@@ -41,7 +41,9 @@ public final class DroppedRegionChecker {
           && mayTake(left.descriptor().range(), right.descriptor().range())
           && isReady(plan, config, left)
           && isReady(plan, config, right)) {
-        merge(plan, config, left, right).ifPresent(plan::add);
+        merge(plan, config, left, right)
+            .filter(merge -> plan.isBelowLimit(merge, limit))
+            .ifPresent(plan::add);
         // The right region is no left one in this round.
         i++;
       }

@@ -189,14 +189,31 @@ final class HotRegionRules {
         : "its replicas must be repaired first";
   }
 
+  /** Returns whether work waits for the store, or for the region's leader on it. */
+  boolean isBottleneck(RegionInfo region, int store) {
+    return plan.store(store).saturation().isSaturated() || isAtLimit(region, store);
+  }
+
+  private boolean isAtLimit(RegionInfo region, int store) {
+    return region.load().atLimit() && plan.leader(region) == store;
+  }
+
   /**
-   * Decides whether a region on a saturated store is split. That is so if another store could take
-   * a part of its load, but not the whole. Each split lowers the shares, so splitting ends.
+   * Decides whether a region that {@link #isBottleneck is a bottleneck} is split. That is so if
+   * spare capacity could take a part of its load, but not the whole: another store, or for a region
+   * at its own limit another processor. Each split lowers the loads, so splitting ends.
    */
   SchedulingDecision split(RegionInfo region, int from) {
     String unready = whyNotReady(region);
     if (unready != null) {
       return SchedulingDecision.nothing(unready);
+    }
+    if (isAtLimit(region, from) && hasIdleProcessor()) {
+      return splitInHalves(region, "it has reached split-load-threshold or split-load-bytes");
+    }
+    if (!plan.store(from).saturation().isSaturated()) {
+      return SchedulingDecision.nothing(
+          "it has reached split-load-threshold or split-load-bytes, but no store has an idle processor");
     }
     if (!isMeasured(region) || share(region, from) <= SPLIT_SHARE) {
       return SchedulingDecision.nothing(() -> "store " + id(from)
@@ -206,19 +223,29 @@ final class HotRegionRules {
       return SchedulingDecision.nothing(
           () -> "store " + id(from) + " is saturated, but a split would not relieve it");
     }
+    return splitInHalves(
+        region,
+        String.format(
+            "it has %.0f %% of the load of store %s, which is saturated",
+            100 * share(region, from), id(from)));
+  }
+
+  private boolean hasIdleProcessor() {
+    return stores()
+        .mapToObj(plan::store)
+        .anyMatch(store ->
+            store.isUp() && store.isMeantToServe() && store.saturation().hasIdleProcessor());
+  }
+
+  private static SchedulingDecision splitInHalves(RegionInfo region, String why) {
     Bytes key = region.load().splitKey();
     KeyRange range = region.descriptor().range();
     if (key.compareTo(range.start()) <= 0 || !range.contains(key)) {
       return SchedulingDecision.nothing(
-          () -> "store " + id(from)
-              + " is saturated, but no key divides the region's load: one key is hot, or the keys ascend");
+          why + ", but no key divides the region's load: one key is hot, or the keys ascend");
     }
     return planned(
-        region,
-        List.of(new Step.Split(List.of(key), region.descriptor().epoch())),
-        String.format(
-            "it has %.0f %% of the load of store %s, which is saturated",
-            100 * share(region, from), id(from)));
+        region, List.of(new Step.Split(List.of(key), region.descriptor().epoch())), why);
   }
 
   private boolean isTooHotToMove(RegionInfo region, int from) {

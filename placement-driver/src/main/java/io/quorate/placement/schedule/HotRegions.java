@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /**
  * Balances the load of clients, by the cheapest means that helps: it transfers leaders, moves
- * replicas, and splits the regions of a saturated store that are too hot to move whole.
+ * replicas, and splits regions that are a bottleneck and too hot to move whole.
  * {@link HotRegionRules} decides for each region (as in TiKV's PD, schedulers/hot_region.go).
  */
 public final class HotRegions implements Scheduler {
@@ -93,12 +93,17 @@ public final class HotRegions implements Scheduler {
     }
     for (int store = 0; store < view.storeCount(); store++) {
       int from = store;
-      if (view.store(store).isUp() && view.store(store).saturation().isSaturated()) {
+      if (view.store(store).isUp()) {
+        int[] regions =
+            view.store(store).saturation().isSaturated() ? view.held(store) : view.led(store);
         planEach(
             plan,
             config,
             store,
-            hottest(view, view.held(store), region -> rules.share(region, from)),
+            hottest(
+                view,
+                regions,
+                region -> rules.isBottleneck(region, from) ? rules.share(region, from) : 0),
             region -> rules.split(region, from));
       }
     }
@@ -134,7 +139,7 @@ public final class HotRegions implements Scheduler {
       decision = !decision.isPlanned() && move.isPlanned() ? move : decision;
     }
     for (int store : stores) {
-      if (!decision.isPlanned() && plan.store(store).saturation().isSaturated()) {
+      if (!decision.isPlanned() && rules.isBottleneck(region, store)) {
         decision = rules.split(region, store);
       }
     }

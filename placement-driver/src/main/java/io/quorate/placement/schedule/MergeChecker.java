@@ -4,7 +4,6 @@ import io.quorate.model.Peer;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
-import io.quorate.placement.registry.LoadSplitTrial;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges small neighbouring regions. It excludes regions that were split recently, are hot or have
- * missing or unhealthy replicas. But if a split was made to spread load and lowered the throughput,
- * it is undone early. The replicas of the smaller region first move to the stores of the other one.
- * Then the right region is merged into the left one (as in TiKV's PD,
+ * missing or unhealthy replicas. The replicas of the smaller region first move to the stores of the
+ * other one. Then the right region is merged into the left one (as in TiKV's PD,
  * schedule/checker/merge_checker.go).
  */
 public final class MergeChecker implements Scheduler {
@@ -30,20 +28,21 @@ public final class MergeChecker implements Scheduler {
 
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
-    int capacity =
-        scheduleConfig.count(Setting.MERGE_SCHEDULE_LIMIT) - view.running(Operator.Kind.MERGE);
-    if (!scheduleConfig.flag(Setting.ENABLE_MERGE) || capacity <= 0) {
+    int limit = scheduleConfig.count(Setting.MERGE_SCHEDULE_LIMIT);
+    if (!scheduleConfig.flag(Setting.ENABLE_MERGE)) {
       return List.of();
     }
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     // Check only the right neighbour of each region: this covers every pair once.
-    for (int i = 0; i + 1 < view.regionCount() && schedulingPlan.planned().size() < capacity; i++) {
+    for (int i = 0; i + 1 < view.regionCount(); i++) {
       RegionInfo left = view.region(i);
       RegionInfo right = view.region(i + 1);
       if (isSmall(left, scheduleConfig)
           && isSmall(right, scheduleConfig)
+          && isBelowLimit(schedulingPlan, left, limit)
           && pair(schedulingPlan, scheduleConfig, left, right)
-              instanceof SchedulingDecision.Planned planned) {
+              instanceof SchedulingDecision.Planned planned
+          && schedulingPlan.isBelowLimit(planned.operator(), limit)) {
         schedulingPlan.add(planned.operator());
         // Both regions are planned now: skip the right one as the next left region.
         i++;
@@ -76,6 +75,12 @@ public final class MergeChecker implements Scheduler {
         description.length() == 0 ? "it has no adjacent region" : description.toString());
   }
 
+  /** Saves the evaluation of most pairs while their stores are busy with merges. */
+  private static boolean isBelowLimit(SchedulingPlan plan, RegionInfo region, int limit) {
+    int leader = plan.leader(region);
+    return leader >= 0 && plan.isBelowLimit(leader, Operator.Kind.MERGE, limit);
+  }
+
   private static boolean isSmall(RegionInfo region, ScheduleConfig scheduleConfig) {
     return region.approximateBytes() <= scheduleConfig.bytes(Setting.MAX_MERGE_REGION_SIZE)
         && region.approximateKeys() <= scheduleConfig.bytes(Setting.MAX_MERGE_REGION_KEYS);
@@ -89,9 +94,8 @@ public final class MergeChecker implements Scheduler {
     if (!NamespaceKeys.mayMerge(left.descriptor().range(), right.descriptor().range())) {
       return SchedulingDecision.nothing("its neighbour belongs to another namespace");
     }
-    boolean undo = LoadSplitTrial.hasFailed(left, right, schedulingPlan.view().nowNanos());
     for (RegionInfo region : List.of(left, right)) {
-      Optional<String> ineligible = ineligible(schedulingPlan, scheduleConfig, region, undo);
+      Optional<String> ineligible = ineligible(schedulingPlan, scheduleConfig, region);
       if (ineligible.isPresent()) {
         return SchedulingDecision.nothing(
             () -> "region " + region.descriptor().id() + " " + ineligible.get());
@@ -110,9 +114,8 @@ public final class MergeChecker implements Scheduler {
     if (left.leases() + right.leases() > Protocol.MAX_LEASES_PER_REGION / 2) {
       return SchedulingDecision.nothing("together they would own too many leases");
     }
-    String reason =
-        "regions " + left.descriptor().id() + " and " + right.descriptor().id()
-            + (undo ? " carry less than before their split by load" : " are small and adjacent");
+    String reason = "regions " + left.descriptor().id() + " and "
+        + right.descriptor().id() + " are small and adjacent";
     if (stores(left).equals(stores(right))) {
       return new SchedulingDecision.Planned(new Operator(
           NAME, Operator.Kind.MERGE, left, List.of(new Step.Merge(right.descriptor())), reason));
@@ -129,10 +132,7 @@ public final class MergeChecker implements Scheduler {
   }
 
   private static Optional<String> ineligible(
-      SchedulingPlan schedulingPlan,
-      ScheduleConfig scheduleConfig,
-      RegionInfo region,
-      boolean undo) {
+      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, RegionInfo region) {
     String busy = schedulingPlan.busy(region);
     if (busy != null) {
       return Optional.of("is busy: " + busy);
@@ -143,9 +143,6 @@ public final class MergeChecker implements Scheduler {
     }
     if (schedulingPlan.leader(region) < 0 || !schedulingPlan.isWhole(region, scheduleConfig)) {
       return Optional.of("has missing or failed replicas, which are repaired first");
-    }
-    if (undo) {
-      return Optional.empty();
     }
     long age = schedulingPlan.view().nowNanos() - region.health().rangeSince();
     if (age < scheduleConfig.nanos(Setting.SPLIT_MERGE_INTERVAL)) {

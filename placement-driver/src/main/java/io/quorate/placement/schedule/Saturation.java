@@ -7,23 +7,32 @@ import io.quorate.proto.StoreStats;
  *
  * @param disk 0 to 1; NaN if the store does not report it
  * @param processor likewise
+ * @param idleProcessors of its machine; NaN if the store does not report them
  */
-public record Saturation(double disk, double processor) {
-  public static final Saturation UNKNOWN = new Saturation(Double.NaN, Double.NaN);
+public record Saturation(double disk, double processor, double idleProcessors) {
+  public static final Saturation UNKNOWN = new Saturation(Double.NaN, Double.NaN, Double.NaN);
 
   private static final double SATURATED = 0.5;
   private static final double SPARE = 0.25;
 
   public static Saturation of(StoreStats stats) {
-    return new Saturation(share(stats.getDiskWait()), share(stats.getProcessorWait()));
+    return new Saturation(
+        thousandths(stats.getDiskWait()),
+        thousandths(stats.getProcessorWait()),
+        thousandths(stats.getIdleProcessors()));
   }
 
-  private static double share(int reported) {
+  private static double thousandths(int reported) {
     return reported == 0 ? Double.NaN : (reported - 1) / 1000.0;
   }
 
   boolean isSaturated() {
     return disk >= SATURATED || processor >= SATURATED;
+  }
+
+  /** Returns whether the store could run one more region at its limit, as far as is known. */
+  boolean hasIdleProcessor() {
+    return Double.isNaN(idleProcessors) || idleProcessors >= 1;
   }
 
   /**

@@ -106,6 +106,8 @@ final class SchedulingPlan {
             return Stream.of(add.store());
           } else if (step instanceof Step.Remove remove) {
             return Stream.of(remove.peer().store());
+          } else if (step instanceof Step.Merge merge) {
+            return merge.right().peers().stream().map(Peer::store);
           }
           return step instanceof Step.Split
               ? operator.region().leader().map(Peer::store).stream()

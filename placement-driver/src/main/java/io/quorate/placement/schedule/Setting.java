@@ -58,7 +58,7 @@ public enum Setting {
       "8",
       0,
       10_000,
-      "Maximum number of concurrent region merges."),
+      "Maximum number of concurrent region merges on one store."),
   HOT_REGION_SCHEDULE_LIMIT(
       "hot-region-schedule-limit",
       Kind.COUNT,

@@ -163,7 +163,10 @@ class HealthChangesTest {
       case 6 -> {
         unreported.add(region.id());
         registry.beat(
-            sink, heartbeat(report.getLeader().getStoreId()).addLostRegions(region.id().value()).build());
+            sink,
+            heartbeat(report.getLeader().getStoreId())
+                .addLostRegions(region.id().value())
+                .build());
       }
       case 7 -> report.clearDownReplicas().clearPendingReplicas();
       default -> {
@@ -219,14 +222,15 @@ class HealthChangesTest {
   }
 
   private void changeTheCluster() {
-    long store = 1 + random.nextInt(STORES);
+    long store = 1L + random.nextInt(STORES);
     StoreStats.Builder report = StoreStats.newBuilder();
     switch (random.nextInt(12)) {
       case 0 -> silent.add(store);
       case 1 -> stats.put(store, report.setOutOfSpace(true).build());
       case 2 -> stats.put(store, report.setStarting(true).build());
       case 3 -> stats.put(store, report.setStopping(true).build());
-      case 4 -> roles.put(store, any(List.of(ServerMember.Role.LEARNER, ServerMember.Role.REPLACED)));
+      case 4 ->
+        roles.put(store, any(List.of(ServerMember.Role.LEARNER, ServerMember.Role.REPLACED)));
       case 5 -> draining.add(store);
       case 6 -> replication.setMaxReplicas(1 + random.nextInt(4));
       case 7 -> replication.clearIsolationLabels().addIsolationLabels(any(List.of("zone", "host")));
@@ -268,8 +272,10 @@ class HealthChangesTest {
     ListStoresResponse.Builder cluster = ListStoresResponse.newBuilder()
         .addAllStores(registry.stores().orElseThrow())
         .setReplication(replication);
-    draining.forEach(store ->
-        cluster.getStoresBuilder((int) (store - 1)).getStoreBuilder().setState(StoreState.DRAINING));
+    draining.forEach(store -> cluster
+        .getStoresBuilder((int) (store - 1))
+        .getStoreBuilder()
+        .setState(StoreState.DRAINING));
     roles.forEach((store, role) -> cluster.addServers(
         ServerMember.newBuilder().setMemberId(store).setStoreId(store).setRole(role)));
     return cluster.build();

@@ -2,39 +2,30 @@ package io.quorate.placement.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
-import io.quorate.model.Wire;
-import io.quorate.proto.RegionHeartbeat;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // A released class keeps working.
 class LoadSplitTrialTest {
   private static final long LATER = LoadSplitTrial.LENGTH_NANOS;
 
-  private static RegionDescriptor region(long id, long version, String start, String end) {
-    return new RegionDescriptor(
-        new RegionId(id),
-        KeyRange.of(Bytes.utf8(start), Bytes.utf8(end)),
-        new RegionEpoch(version, 1),
-        List.of(Peer.voter(1, id)));
-  }
-
-  private static RegionHeartbeat.Builder heartbeat(RegionDescriptor region, int requestsPerSecond) {
-    return RegionHeartbeat.newBuilder()
-        .setRegion(Wire.region(region))
-        .setReadKeys(requestsPerSecond)
-        .setIntervalMs(1_000);
-  }
-
-  private static RegionInfo receive(
-      RegionHeartbeat.Builder heartbeat, @Nullable RegionInfo before, long nowNanos) {
-    return RegionInfo.of(heartbeat.build(), before, nowNanos);
+  private static RegionInfo region(long id, int requests, @Nullable LoadSplitTrial trial) {
+    return new RegionInfo(
+        new RegionDescriptor(
+            new RegionId(id), KeyRange.ALL, RegionEpoch.FIRST, List.of(Peer.voter(1, id))),
+        Optional.empty(),
+        1,
+        0,
+        0,
+        RegionHealth.FINE,
+        new RegionLoad(0, 0, 1, 0, requests, trial));
   }
 
   /**
@@ -42,15 +33,9 @@ class LoadSplitTrialTest {
    * afterwards.
    */
   private static boolean hasFailed(boolean byLoad, int left, int right, long nowNanos) {
-    RegionInfo whole = receive(heartbeat(region(1, 1, "", ""), 1_000), null, 0);
-    RegionDescriptor child = region(2, 2, "", "m");
-    RegionDescriptor rest = region(1, 2, "m", "");
-    RegionInfo parent = receive(
-        heartbeat(rest, right).addBorn(Wire.region(child)).setSplitByLoad(byLoad), whole, 0);
-    for (int i = 0; i < 20; i++) {
-      parent = receive(heartbeat(rest, right), parent, i);
-    }
-    RegionInfo part = receive(heartbeat(child, left), null, 0);
+    RegionInfo part = region(2, left, null);
+    RegionInfo parent =
+        region(1, right, byLoad ? new LoadSplitTrial(new RegionId(2), 1_000, 0) : null);
     boolean failed = LoadSplitTrial.hasFailed(part, parent, nowNanos);
     assertThat(LoadSplitTrial.hasFailed(parent, part, nowNanos)).isEqualTo(failed);
     return failed;

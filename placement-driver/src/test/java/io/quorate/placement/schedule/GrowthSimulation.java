@@ -219,7 +219,7 @@ class GrowthSimulation {
     double[] chance = new double[STORES + 1];
     for (int store = 1; store <= STORES; store++) {
       chance[store] = 0.85 + 0.3 * random.nextDouble();
-      cluster.saturation(store, new Saturation(demands[store] > CAPACITY ? 0.9 : 0, 0));
+      cluster.saturation(store, new Saturation(demands[store] > CAPACITY ? 0.9 : 0, 0, 1));
       cluster.quota(store, STORE_LIMIT, STORE_LIMIT);
     }
     served = 1;
@@ -239,7 +239,7 @@ class GrowthSimulation {
       served = Math.min(served, share);
       KeyRange range = region.descriptor().range();
       return SimPlacementCluster.withSplitKey(
-          load, key((number(range.start()) + number(range.end())) / 2));
+          load, key((number(range.start()) + number(range.end())) / 2), /* atLimit= */ false);
     });
   }
 

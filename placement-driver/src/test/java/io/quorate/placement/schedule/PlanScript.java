@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
  * damaged ID REPLICA …                    replicas whose data differs from the leader's
  * leaderless ID, hot ID WRITTEN READ, old ID
  * written ID BYTES …                      one heartbeat for each rate
- * middle ID KEY                           the key that divides the region's load
- * waits DISK PROCESSOR STORE …            shares of the time in which the stores wait
+ * middle ID KEY [at-limit]                the key that divides the region's load
+ * waits DISK PROCESSOR STORE …            shares of the time in which the stores wait; PROCESSOR 0: one is idle
  * plan [RULE]                             what one scheduler plans, or all of them
  * obey                                    executes the last plan
  * why ID, whystore ID
@@ -97,13 +97,17 @@ class PlanScript {
       case "middle" ->
         cluster.load(
             Long.parseLong(words[1]),
-            load -> SimPlacementCluster.withSplitKey(load, key(words[2])));
+            load -> SimPlacementCluster.withSplitKey(load, key(words[2]), words.length > 3));
       case "waits" ->
         Arrays.stream(words)
             .skip(3)
             .map(Long::valueOf)
             .forEach(store -> cluster.saturation(
-                store, new Saturation(Double.parseDouble(words[1]), Double.parseDouble(words[2]))));
+                store,
+                new Saturation(
+                    Double.parseDouble(words[1]),
+                    Double.parseDouble(words[2]),
+                    Double.parseDouble(words[2]) > 0 ? 0 : 1)));
       case "scatter" -> scattered = List.of(KeyRange.of(key(words[1]), key(words[2])));
       case "busy" -> busy(Long.parseLong(words[1]));
       case "plan" -> {

@@ -186,7 +186,7 @@ final class SimPlacementCluster {
         load);
   }
 
-  static RegionLoad withSplitKey(RegionLoad load, Bytes key) {
+  static RegionLoad withSplitKey(RegionLoad load, Bytes key, boolean atLimit) {
     return new RegionLoad(
         load.writtenBytes(),
         load.readBytes(),
@@ -196,7 +196,8 @@ final class SimPlacementCluster {
         load.trial(),
         load.recentBytes(),
         load.mean(),
-        key);
+        key,
+        atLimit);
   }
 
   void corrupt(long id, Set<Long> replicas) {

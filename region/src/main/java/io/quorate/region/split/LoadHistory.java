@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from the recent load whether a hot region is split, and at which key. Not thread-safe.
+ *
+ * @deprecated PD decides about splits by load, from the reports of {@link BusyRegions}
  */
+@Deprecated
 public final class LoadHistory {
   /** Number of consecutive checks that must find the region hot. */
   static final int HOT_CHECKS = 10;

@@ -7,9 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds a key that divides the requests of a region in halves. Not thread-safe. */
-public final class LoadMiddle {
+final class LoadMiddle {
   /** Samples that choose the key. As many later ones confirm it. */
   private static final int SAMPLES = 60;
+
+  /**
+   * While the key is confirmed, so many samples choose it: then it errs by about 3 % of the load.
+   */
+  private static final int MAX_SAMPLES = 300;
 
   /** Share of the later requests that each side must receive. */
   private static final double MIN_SHARE = 0.2;
@@ -17,18 +22,26 @@ public final class LoadMiddle {
   private final List<KeyRange> earlier = new ArrayList<>();
   private final List<KeyRange> later = new ArrayList<>();
 
-  /** Adds the samples of one check. Returns whether there are enough for {@link #key}. */
-  public boolean add(LoadSample.Window window) {
+  /** Adds the samples of one check. Returns whether there are enough for {@link #nextKey}. */
+  boolean add(LoadSample.Window window) {
     (earlier.size() < SAMPLES ? earlier : later).addAll(window.samples());
     return later.size() >= SAMPLES;
   }
 
   /**
-   * Returns the key; empty if a split would spread nothing. That is so for a single hot key, for
-   * ranges that span the region, and for ascending keys, which all follow any key chosen earlier.
+   * Returns the key, and begins to collect the samples that confirm the next one. Empty if a split
+   * would spread nothing. That is so for a single hot key, for ranges that span the region, and for
+   * ascending keys, which all follow any key chosen earlier.
    */
-  public Optional<Bytes> key(KeyRange region) {
-    return LoadSplit.choose(region, earlier).filter(this::dividesLaterRequests);
+  Optional<Bytes> nextKey(KeyRange region) {
+    Optional<Bytes> key = LoadSplit.choose(region, earlier).filter(this::dividesLaterRequests);
+    if (key.isEmpty()) {
+      earlier.clear();
+    }
+    earlier.addAll(later);
+    earlier.subList(0, Math.max(0, earlier.size() - MAX_SAMPLES)).clear();
+    later.clear();
+    return key;
   }
 
   private boolean dividesLaterRequests(Bytes key) {

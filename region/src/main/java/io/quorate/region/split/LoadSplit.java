@@ -14,6 +14,8 @@ public final class LoadSplit {
   private static final double MAX_IMBALANCE = 0.25;
   /** Maximum share of requests that span the split key. */
   private static final double MAX_CROSSED = 0.5;
+  /** The candidates divide the samples into so many parts, which bounds the comparisons. */
+  private static final int QUANTILES = 32;
 
   private LoadSplit() {}
 
@@ -28,8 +30,10 @@ public final class LoadSplit {
   public static Optional<Bytes> choose(KeyRange region, List<KeyRange> samples) {
     Bytes best = null;
     double bestScore = Double.MAX_VALUE;
-    for (KeyRange candidate : samples) {
-      Bytes key = candidate.start();
+    List<Bytes> starts = samples.stream().map(KeyRange::start).sorted().toList();
+    int parts = Math.min(QUANTILES, starts.size());
+    for (int part = 0; part < parts; part++) {
+      Bytes key = starts.get(part * starts.size() / parts);
       if (key.compareTo(region.start()) > 0 && region.contains(key)) {
         double score = score(key, samples);
         if (score < bestScore) {

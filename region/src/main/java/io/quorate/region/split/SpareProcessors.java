@@ -6,7 +6,10 @@ import java.util.OptionalDouble;
 /**
  * Decides whether a split by load can help: some store must have processor time for the work that
  * it spreads. Pure.
+ *
+ * @deprecated PD decides about splits by load
  */
+@Deprecated
 public final class SpareProcessors {
   /**
    * A region's requests are handled one after another: a second region uses one more processor at

@@ -9,11 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class SplitKeysTest {
+final @SuppressWarnings("deprecation") // Released classes keep working.
+class SplitKeysTest {
   private static final SplitLimits LIMITS = new SplitLimits(100_000, 1_000, 100, 10_000);
 
   private static Bytes key(int number) {
@@ -161,25 +160,6 @@ final class SplitKeysTest {
     assertThat(checksUntilSplit(part, 200)).isZero();
     assertThat(check(part, 10)).isEmpty();
     assertThat(checksUntilSplit(part, 200)).isEqualTo(LoadHistory.HOT_CHECKS);
-  }
-
-  @Test
-  void theMiddleOfALoadDividesLaterRequestsToo() {
-    assertThat(middle(request -> request * 7 % 20)).contains(key(10));
-    assertThat(middle(request -> request)).as("ascending keys").isEmpty();
-    assertThat(middle(request -> 5)).as("one key").isEmpty();
-  }
-
-  private static Optional<Bytes> middle(IntUnaryOperator keyOfRequest) {
-    LoadMiddle middle = new LoadMiddle();
-    for (int first = 0; ; first += 20) {
-      List<KeyRange> samples = IntStream.range(first, first + 20)
-          .mapToObj(request -> KeyRange.single(key(keyOfRequest.applyAsInt(request))))
-          .toList();
-      if (middle.add(new LoadSample.Window(20, 0, samples))) {
-        return middle.key(KeyRange.ALL);
-      }
-    }
   }
 
   @Test

@@ -9,18 +9,14 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NewRegionIds;
-import io.quorate.proto.StoreState;
-import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import io.quorate.region.command.Split;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
-import io.quorate.region.split.LoadHistory;
-import io.quorate.region.split.LoadMiddle;
+import io.quorate.region.split.BusyRegions;
 import io.quorate.region.split.LoadSample;
 import io.quorate.region.split.SizeHistory;
-import io.quorate.region.split.SpareProcessors;
 import io.quorate.region.split.SplitKeys;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.region.storage.KeySizeHistogram;
@@ -31,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,8 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits regions that this store leads when they are too large or too hot, own too many leases, or
- * by PD's command. Splits one region at a time, since it scans the data to find the keys.
+ * Splits regions that this store leads when they are too large or own too many leases, or by PD's
+ * command. Also samples their load, by which PD decides. Splits one region at a time, since it
+ * scans the data to find the keys.
  *
  * <p>Owner: {@code StoreNode}. Has its own thread. Commands may come from any thread.
  */
@@ -53,14 +49,6 @@ public final class SplitLoop implements AutoCloseable {
   private static final int CLOSE_SECONDS = 5;
   /** A store that PD has not heard from for this long takes no load. */
   private static final long MAX_SILENCE_MILLIS = 10_000;
-  /**
-   * Share of the store's requests or bytes from which a region gets a key that divides its load. So
-   * the samples of few regions are kept.
-   */
-  private static final double BUSY_SHARE = 0.05;
-
-  /** Reason of splits that spread load. */
-  private static final String LOAD = "load";
 
   /** Reason of the only splits that may cross the boundary of a namespace. */
   private static final String NAMESPACE = "new namespace";
@@ -81,32 +69,17 @@ public final class SplitLoop implements AutoCloseable {
    */
   private final Set<RegionId> ordered = ConcurrentHashMap.newKeySet();
 
-  /** Regions that were split off to spread load and are not reported to PD yet. */
-  private final Set<RegionId> partsByLoad;
-
-  private final Map<RegionId, Bytes> loadSplitKeys;
+  private final BusyRegions busyRegions;
 
   // Confined to the thread.
   private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
-  private final Map<RegionId, LoadHistory> loads = new HashMap<>();
-  private final Map<RegionId, LoadMiddle> middles = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private long loadCheckedAt;
 
-  /**
-   * Creates the loop.
-   *
-   * @param partsByLoad receives the regions that are about to be split off to spread load
-   * @param loadSplitKeys receives the keys at which PD can split busy regions
-   */
+  /** @param busyRegions receives the load of the led regions */
   public SplitLoop(
-      SplitConfig config,
-      StoreEngine engine,
-      PlacementClient placement,
-      Set<RegionId> partsByLoad,
-      Map<RegionId, Bytes> loadSplitKeys) {
-    this.loadSplitKeys = loadSplitKeys;
-    this.partsByLoad = partsByLoad;
+      SplitConfig config, StoreEngine engine, PlacementClient placement, BusyRegions busyRegions) {
+    this.busyRegions = busyRegions;
     this.config = config;
     this.engine = engine;
     this.placement = placement;
@@ -205,14 +178,9 @@ public final class SplitLoop implements AutoCloseable {
     long now = System.nanoTime();
     double seconds = (now - loadCheckedAt) / 1e9;
     loadCheckedAt = now;
-    // Drops the parts of splits that failed, or that another leader has reported.
-    partsByLoad.retainAll(engine.held().keySet());
     List<RegionHost> led = engine.led();
     Set<RegionId> ids = ids(led);
-    loads.keySet().retainAll(ids);
     busyAt.keySet().retainAll(ids);
-    middles.keySet().retainAll(ids);
-    loadSplitKeys.keySet().retainAll(ids);
     Map<RegionDescriptor, LoadSample.Window> windows = new HashMap<>();
     for (RegionHost region : led) {
       RegionDescriptor descriptor = region.descriptor();
@@ -222,46 +190,10 @@ public final class SplitLoop implements AutoCloseable {
         // There were no requests since the last check, so the region need not be woken.
         continue;
       }
-      await(region.takeLoad(), "load of " + descriptor.id()).ifPresent(window -> {
-        splitByLoad(region, descriptor, window, seconds);
-        windows.put(descriptor, window);
-      });
+      await(region.takeLoad(), "load of " + descriptor.id())
+          .ifPresent(window -> windows.put(descriptor, window));
     }
-    findMiddles(windows);
-  }
-
-  private void findMiddles(Map<RegionDescriptor, LoadSample.Window> windows) {
-    long requests =
-        windows.values().stream().mapToLong(LoadSample.Window::requests).sum();
-    long bytes = windows.values().stream().mapToLong(LoadSample.Window::bytes).sum();
-    windows.forEach((region, window) -> {
-      if (window.requests() <= BUSY_SHARE * requests && window.bytes() <= BUSY_SHARE * bytes) {
-        middles.remove(region.id());
-        loadSplitKeys.remove(region.id());
-        return;
-      }
-      LoadMiddle middle = middles.computeIfAbsent(region.id(), id -> new LoadMiddle());
-      if (middle.add(window)) {
-        middles.remove(region.id());
-        middle
-            .key(region.range())
-            .filter(key -> NamespaceKeys.maySplit(region.range(), key))
-            .ifPresentOrElse(
-                key -> loadSplitKeys.put(region.id(), key),
-                () -> loadSplitKeys.remove(region.id()));
-      }
-    });
-  }
-
-  private void splitByLoad(
-      RegionHost region, RegionDescriptor descriptor, LoadSample.Window window, double seconds) {
-    LoadHistory history = loads.computeIfAbsent(descriptor.id(), id -> new LoadHistory());
-    Optional<Bytes> key = history.look(descriptor.range(), window, seconds, config.limits());
-    if (key.isEmpty() || liveStores().filter(SplitLoop::canSpreadLoad).isEmpty()) {
-      return;
-    }
-    split(region, descriptor.epoch(), List.of(key.get()), LOAD)
-        .forEach(part -> loads.put(part.id(), history.afterSplit()));
+    busyRegions.add(ids, windows, seconds);
   }
 
   /** Empty if PD does not respond. */
@@ -270,19 +202,6 @@ public final class SplitLoop implements AutoCloseable {
         .map(stores -> stores.stream()
             .filter(store -> store.getSilenceMs() < MAX_SILENCE_MILLIS)
             .toList());
-  }
-
-  private static boolean canSpreadLoad(List<StoreStatus> stores) {
-    return SpareProcessors.exist(stores.stream()
-        .filter(store -> store.getStore().getState() == StoreState.UP)
-        .map(store -> idleProcessors(store.getStats()))
-        .toList());
-  }
-
-  private static OptionalDouble idleProcessors(StoreStats stats) {
-    return stats.getIdleProcessors() == 0
-        ? OptionalDouble.empty()
-        : OptionalDouble.of((stats.getIdleProcessors() - 1) / 1000.0);
   }
 
   /** Queues a split command. Without keys the region is split in the middle of its data. */
@@ -346,10 +265,6 @@ public final class SplitLoop implements AutoCloseable {
               epoch,
               reason,
               keys.size());
-          if (reason.equals(LOAD)) {
-            // Before the split, since the next heartbeat reports it.
-            ids.forEach(id -> partsByLoad.add(new RegionId(id.getRegionId())));
-          }
           return await(
               region.split(entry(epoch, keys, ids, startsNamespaces)),
               "split of region " + now.id());

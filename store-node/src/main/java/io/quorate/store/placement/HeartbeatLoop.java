@@ -4,7 +4,6 @@ import io.quorate.client.placement.HeartbeatListener;
 import io.quorate.client.placement.HeartbeatStream;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.concurrent.TaskScheduler;
-import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.DamagedReplica;
@@ -22,6 +21,7 @@ import io.quorate.region.history.CleaningProgress;
 import io.quorate.region.membership.ReplicaHealth;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
+import io.quorate.region.split.BusyRegions;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreIdentity;
 import java.time.Duration;
@@ -31,7 +31,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -63,8 +62,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final TaskScheduler thread;
   private final ConcurrentLinkedQueue<RegionId> changed = new ConcurrentLinkedQueue<>();
   private final TaskScheduler.Task heartbeats;
-  private final Set<RegionId> partsByLoad = ConcurrentHashMap.newKeySet();
-  private final Map<RegionId, Bytes> loadSplitKeys = new ConcurrentHashMap<>();
+  private final BusyRegions busyRegions;
   private volatile boolean full = true;
   private volatile boolean stopping;
   private volatile long startedNanos = System.nanoTime();
@@ -125,19 +123,15 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.onResponse = onResponse;
     this.onAuthFailure = onAuthFailure;
     this.clock = new ClockComparison(config.key(), System::currentTimeMillis);
+    this.busyRegions = new BusyRegions(config.split().limits());
     this.plan = new HeartbeatSchedule(config.regionBeat().toNanos());
     this.thread = new TaskScheduler("store-" + self.store() + "-heartbeat");
     this.heartbeats = thread.task("heartbeat", this::sendHeartbeat);
   }
 
-  /** Regions that are split off to spread load. The heartbeat that reports them removes them. */
-  public Set<RegionId> partsByLoad() {
-    return partsByLoad;
-  }
-
-  /** The keys that divide the load of busy regions, which heartbeats report. Thread-safe. */
-  public Map<RegionId, Bytes> loadSplitKeys() {
-    return loadSplitKeys;
+  /** Returns the load of the busiest regions, which heartbeats report. */
+  public BusyRegions busyRegions() {
+    return busyRegions;
   }
 
   public void start(PlacementClient placement) {
@@ -318,8 +312,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .setLeases(region.leases().count())
         .setAppliedIndex(region.appliedIndex());
     addSplitRegions(region, heartbeat);
-    heartbeat.setLoadSplitKey(
-        loadSplitKeys.getOrDefault(region.descriptor().id(), Bytes.EMPTY).toByteString());
+    BusyRegions.Report busy = busyRegions.report(region.descriptor());
+    heartbeat.setLoadSplitKey(busy.splitKey().toByteString()).setAtLoadLimit(busy.atLimit());
     ReplicaHealth replicas = region.health();
     heartbeat.addAllDownReplicas(replicas.down()).addAllPendingReplicas(replicas.pending());
     health.put(region.descriptor().id(), replicas);
@@ -363,12 +357,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     if (reported == null || reported != now) {
       region.splitChildren().stream()
           .filter(child -> child.epoch().version() > (reported == null ? now - 1 : reported))
-          .forEach(child -> {
-            heartbeat.addBorn(Wire.region(child));
-            if (partsByLoad.remove(child.id())) {
-              heartbeat.setSplitByLoad(true);
-            }
-          });
+          .forEach(child -> heartbeat.addBorn(Wire.region(child)));
     }
   }
 

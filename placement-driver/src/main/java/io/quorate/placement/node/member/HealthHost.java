@@ -66,7 +66,8 @@ public final class HealthHost {
         .registry()
         .takeRegionChanges()
         .map(changes -> tracker.update(stores, changes, leaderlessBefore, term)));
-    bootstrapped = now.isPresent() && cluster.orElseThrow().getReplication().getBootstrapStores() == 0;
+    bootstrapped =
+        now.isPresent() && cluster.orElseThrow().getReplication().getBootstrapStores() == 0;
     Map<Long, StoreHealthReport> before = reports;
     reports = now.orElse(Map.of());
     reports.forEach((store, report) -> {
