@@ -6,7 +6,8 @@ import io.quorate.concurrent.TokenBucket;
 
 /**
  * Gives all background work of a store half of the time while clients send requests, a third while
- * their requests queue, and all of it otherwise. The time is an argument. Thread-safe.
+ * their requests queue, and all of it otherwise. Under a processor quota, work on threads of its
+ * own is also limited by the {@link QuotaShare}. The time is an argument. Thread-safe.
  *
  * @hidden
  */
@@ -54,6 +55,21 @@ public final class BackgroundBudget {
   /** Nanoseconds of work and of the pauses that follow it. */
   private final TokenBucket time = new TokenBucket(1e9, 0);
 
+  private final QuotaShare share;
+
+  public BackgroundBudget() {
+    this(QuotaShare.OF_PROCESS);
+  }
+
+  BackgroundBudget(QuotaShare share) {
+    this.share = share;
+  }
+
+  /** Returns the size of a step that takes as long as the given one on a whole processor. */
+  public int stepSize(int size, long now) {
+    return (int) Math.ceil(size * Math.min(1, share.processors(now).orElse(1)));
+  }
+
   /** Records a request of a client. */
   public void onRequest(long now) {
     request.record(now);
@@ -90,7 +106,11 @@ public final class BackgroundBudget {
    *
    * @return nanoseconds to pause before the next step
    */
-  public synchronized long pauseAfter(long stepNanos, long now) {
+  public long pauseAfter(long stepNanos, long now) {
+    return Math.max(share.pauseAfter(stepNanos, now), pauseForClients(stepNanos, now));
+  }
+
+  private synchronized long pauseForClients(long stepNanos, long now) {
     if (!isContended(now)) {
       return 0;
     }

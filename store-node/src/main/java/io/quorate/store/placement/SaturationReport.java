@@ -2,6 +2,7 @@ package io.quorate.store.placement;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.admission.ProcessorQuota;
 import io.quorate.proto.StoreStats;
 import java.nio.file.Path;
 import java.util.OptionalDouble;

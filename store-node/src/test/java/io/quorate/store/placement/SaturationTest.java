@@ -2,6 +2,7 @@ package io.quorate.store.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admission.ProcessorQuota;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,95 @@
+package io.quorate.admission;
+
+import io.quorate.api.Internal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+
+/**
+ * Reads the processor quota of this process's control group, and how long Linux has stopped the
+ * process because of it. Thread-safe.
+ *
+ * @param root of the file system
+ * @hidden
+ */
+@Internal
+public record ProcessorQuota(Path root) {
+
+  private static final String GROUPS = "sys/fs/cgroup";
+
+  /** Returns the lowest quota of the group and its parents, in processors; empty without one. */
+  OptionalDouble processors() {
+    try {
+      List<OptionalDouble> quotas = new ArrayList<>();
+      for (Path group = statistics().map(Path::getParent).orElse(null);
+          group != null && group.startsWith(root.resolve(GROUPS));
+          group = group.getParent()) {
+        quotas.add(processors(group));
+      }
+      return quotas.stream().flatMapToDouble(OptionalDouble::stream).min();
+    } catch (IOException | NumberFormatException e) {
+      return OptionalDouble.empty();
+    }
+  }
+
+  private static OptionalDouble processors(Path group) throws IOException {
+    List<String> quotaAndPeriod = new ArrayList<>();
+    for (String name : List.of("cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us")) {
+      if (Files.exists(group.resolve(name))) {
+        quotaAndPeriod.addAll(
+            List.of(Files.readString(group.resolve(name)).trim().split(" ", -1)));
+      }
+    }
+    // No quota is written as "max" or as -1.
+    return quotaAndPeriod.size() == 2 && quotaAndPeriod.get(0).matches("[1-9][0-9]*")
+        ? OptionalDouble.of(
+            Double.parseDouble(quotaAndPeriod.get(0)) / Double.parseDouble(quotaAndPeriod.get(1)))
+        : OptionalDouble.empty();
+  }
+
+  /** Returns the total time in nanoseconds; empty if the system does not say. */
+  public OptionalLong throttledNanos() {
+    try {
+      Optional<Path> file = statistics();
+      if (file.isEmpty()) {
+        return OptionalLong.empty();
+      }
+      for (String line : Files.readAllLines(file.get())) {
+        String[] words = line.split(" ", -1);
+        if (words.length == 2 && words[0].matches("throttled_(time|usec)")) {
+          return OptionalLong.of(Long.parseLong(words[1]) * (words[0].endsWith("usec") ? 1000 : 1));
+        }
+      }
+      return OptionalLong.empty();
+    } catch (IOException | NumberFormatException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /** Looks the group up each time, since a running process can be moved to another one. */
+  private Optional<Path> statistics() throws IOException {
+    Path groups = root.resolve(GROUPS);
+    Optional<Path> unified = Optional.empty();
+    for (String line : Files.readAllLines(root.resolve("proc/self/cgroup"))) {
+      String[] fields = line.split(":", 3);
+      if (fields.length == 3 && ("," + fields[1] + ",").contains(",cpu,")) {
+        return Optional.of(statistics(groups.resolve("cpu"), fields[2]));
+      }
+      if (fields.length == 3 && fields[1].isEmpty()) {
+        unified = Optional.of(statistics(groups, fields[2]));
+      }
+    }
+    return unified;
+  }
+
+  /** In a container the path may be that of the host: then the own group is mounted at the top. */
+  private static Path statistics(Path mount, String group) {
+    Path own = Path.of(mount.toString(), group, "cpu.stat");
+    return Files.exists(own) ? own : mount.resolve("cpu.stat");
+  }
+}
