@@ -145,6 +145,12 @@ public final class Protocol {
    */
   public static final int DISCARDING_MERGES = 12;
 
+  /**
+   * Feature level from which replicas store the counters of their data, and the change index has
+   * the sizes of replaced values.
+   */
+  public static final int REGION_COUNTERS = 12;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param sizeEvery interval of the size checks ({@code split-check-interval})
  * @param loadEvery interval of the load checks; PD splits a region after ten consecutive checks
  *     above the limit
- * @param maxVersions maximum number of versions to scan in one check of a region's data
+ * @param maxVersions maximum number of versions to scan for the keys of one split
  * @param timeout timeout of each step of a split
  */
 @Api

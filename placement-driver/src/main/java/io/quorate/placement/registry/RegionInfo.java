@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param descriptor range, epoch and peers
  * @param leader empty if unknown
  * @param term term of that leader; 0 if unknown
- * @param approximateBytes size of its newest data
+ * @param approximateBytes size of its live and old versions
  * @param approximateKeys number of its keys
  * @param health state of its replicas
  * @param load load of its leader
  * @param leases number of leases that it owns
+ * @param uncounted whether its leader has not counted its data yet; the size is then an estimate,
+ *     and the number of keys that of the last count
  */
 public record RegionInfo(
     RegionDescriptor descriptor,
@@ -30,7 +32,22 @@ public record RegionInfo(
     long approximateKeys,
     RegionHealth health,
     RegionLoad load,
-    int leases) {
+    int leases,
+    boolean uncounted) {
+
+  /** Creates a region that is counted. */
+  public RegionInfo(
+      RegionDescriptor descriptor,
+      Optional<Peer> leader,
+      long term,
+      long approximateBytes,
+      long approximateKeys,
+      RegionHealth health,
+      RegionLoad load,
+      int leases) {
+    this(descriptor, leader, term, approximateBytes, approximateKeys, health, load, leases, false);
+  }
+
   /** Creates a region without leases. */
   public RegionInfo(
       RegionDescriptor descriptor,
@@ -84,10 +101,13 @@ public record RegionInfo(
         heartbeat.hasLeader() ? Optional.of(Wire.peer(heartbeat.getLeader())) : Optional.empty(),
         heartbeat.getTerm(),
         heartbeat.getApproximateBytes(),
-        heartbeat.getApproximateKeys(),
+        heartbeat.getUncounted() && before != null
+            ? before.approximateKeys()
+            : heartbeat.getApproximateKeys(),
         RegionHealth.of(heartbeat, before, nowNanos),
         RegionLoad.of(heartbeat, before),
-        heartbeat.getLeases());
+        heartbeat.getLeases(),
+        heartbeat.getUncounted());
   }
 
   public LocatedRegion toWire() {

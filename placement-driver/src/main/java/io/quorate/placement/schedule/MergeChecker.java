@@ -137,6 +137,9 @@ public final class MergeChecker implements Scheduler {
     if (busy != null) {
       return Optional.of("is busy: " + busy);
     }
+    if (region.uncounted()) {
+      return Optional.of("is not counted yet");
+    }
     if (!isSmall(region, scheduleConfig)) {
       return Optional.of(
           "is larger than max-merge-region-size or has more than max-merge-region-keys");

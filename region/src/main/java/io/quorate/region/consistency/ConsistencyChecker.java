@@ -71,11 +71,17 @@ public final class ConsistencyChecker {
   private @Nullable String corruption;
 
   /**
-   * What the newest check has found in the index; empty if nothing. The replica does not stop: its
-   * versions are intact.
+   * What the newest check has found in the index or the counters; empty if nothing. The replica
+   * does not stop: its versions are intact.
    */
   @GuardedBy("this")
   private String indexFault = "";
+
+  /**
+   * The writes that repair the index are counted by its wrong entries. That is no further fault.
+   */
+  @GuardedBy("this")
+  private boolean indexWasWrong;
 
   public ConsistencyChecker(RegionStore store, Executor readers, Consumer<String> onCorruption) {
     this.store = store;
@@ -129,14 +135,11 @@ public final class ConsistencyChecker {
     try (inProgress) {
       RegionChecksum.Sum computed = inProgress.run();
       List<Bytes> unindexed = inProgress.wronglyIndexedKeys();
-      synchronized (this) {
-        indexFault = unindexed.isEmpty()
-            ? ""
-            : "the index of newest versions is wrong for "
-                + (unindexed.size() == 1 ? "key " : "keys ")
-                + unindexed.stream().map(Bytes::toString).collect(Collectors.joining(", "))
-                + "; put each key again, delete it if it should not exist, and repeat the check";
+      Optional<String> miscounted = inProgress.wrongCounters();
+      if (miscounted.isPresent()) {
+        store.discardCounters();
       }
+      recordFaults(unindexed, miscounted);
       result.complete(computed);
     } catch (RuntimeException e) {
       // Catch all exceptions: without a checksum there is no comparison.
@@ -145,6 +148,21 @@ public final class ConsistencyChecker {
       report(new Result(index, "replica data cannot be read: " + e.getMessage()));
       result.completeExceptionally(new LogException(LogException.Kind.REFUSED, String.valueOf(e)));
     }
+  }
+
+  private synchronized void recordFaults(List<Bytes> unindexed, Optional<String> miscounted) {
+    if (!unindexed.isEmpty()) {
+      indexFault = "the index of newest versions is wrong for "
+          + (unindexed.size() == 1 ? "key " : "keys ")
+          + unindexed.stream().map(Bytes::toString).collect(Collectors.joining(", "))
+          + "; put each key again, delete it if it should not exist, and repeat the check";
+    } else if (miscounted.isPresent() && !indexWasWrong) {
+      indexFault = "the counters of keys and bytes were wrong (" + miscounted.get()
+          + "); the replica is counted again, so repeat the check";
+    } else {
+      indexFault = "";
+    }
+    indexWasWrong = !unindexed.isEmpty();
   }
 
   /** Returns the checksum at the entry, when it is complete. */

@@ -15,6 +15,7 @@ import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
+import io.quorate.region.history.CleaningLimits;
 import io.quorate.region.history.GcLoop;
 import io.quorate.region.history.GcReplica;
 import io.quorate.region.merge.MergeListener;
@@ -151,7 +152,12 @@ public final class StoreEngine implements AutoCloseable {
         new ActiveRegions());
     this.ticksToResolve = Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     this.compactions = new CompactionHost(store, database, parts.space());
-    this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions, background);
+    this.history = gcLoop(config.cleaning());
+  }
+
+  private GcLoop gcLoop(CleaningLimits cleaning) {
+    return new GcLoop(
+        cleaning, this::gcReplicas, compactions, background, Optional.of(store.counting()));
   }
 
   private List<GcReplica> gcReplicas() {
@@ -504,6 +510,9 @@ public final class StoreEngine implements AutoCloseable {
     }
     if (featureLevel >= Protocol.VERSIONS_IN_PLACE) {
       store.useVersionsInPlace(database);
+    }
+    if (featureLevel >= Protocol.REGION_COUNTERS) {
+      store.storeCounters();
     }
     if (featureLevel >= Protocol.LEASE_HANDOVER) {
       leases().times().connect((to, message) -> raft.sendStoreMessage(to.value(), message));

@@ -41,10 +41,10 @@ public record CleaningLimits(
    *
    * @param removed removed versions that are still in the files; with many writes, RocksDB drops
    *     most of them itself
-   * @param versions all versions in the files, including the removed ones
+   * @param versions the versions that are left
    */
   boolean isWorthRewriting(long removed, long versions, long fileBytes) {
-    return isMuch(removed, fileBytes) && 2 * removed >= versions;
+    return isMuch(removed, fileBytes) && removed >= versions;
   }
 
   /** Returns whether the removed versions may take enough space for a compaction. */

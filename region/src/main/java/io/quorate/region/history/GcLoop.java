@@ -1,12 +1,14 @@
 package io.quorate.region.history;
 
 import io.quorate.admission.BackgroundBudget;
+import io.quorate.admission.BackgroundPacer;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.concurrent.TokenBucket;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.region.storage.CountingQueue;
 import io.quorate.region.storage.GcPass;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -23,7 +26,8 @@ import java.util.function.Supplier;
 /**
  * Removes old versions from a store's regions. Proposes GC safe points for the regions led here,
  * deletes versions below them, and compacts files. All regions take turns at a limited rate, which
- * rises with the rate of writes. Also builds the index of newest versions.
+ * rises with the rate of writes. Also builds the index of newest versions, and counts replicas
+ * without counters.
  *
  * <p>Runs on a thread of its own; target and progress are thread-safe.
  */
@@ -84,6 +88,7 @@ public final class GcLoop implements AutoCloseable {
   private final Supplier<Collection<? extends GcReplica>> regions;
   private final Compactor compactor;
   private final BackgroundBudget budget;
+  private final Optional<CountingQueue> counting;
   private final TokenBucket proposals;
   private final TaskScheduler thread;
   private final AtomicLong target = new AtomicLong();
@@ -100,6 +105,7 @@ public final class GcLoop implements AutoCloseable {
   private final Set<RegionId> served = new HashSet<>();
   private final IndexingQueue indexing = new IndexingQueue(toRewrite::add);
   private boolean indexes;
+  private boolean counts;
   private int skippedTicks;
   private long written;
   private long removed;
@@ -118,6 +124,17 @@ public final class GcLoop implements AutoCloseable {
       Supplier<Collection<? extends GcReplica>> regions,
       Compactor compactor,
       BackgroundBudget budget) {
+    this(limits, regions, compactor, budget, Optional.empty());
+  }
+
+  /** Creates a loop that also runs the store's counting. */
+  public GcLoop(
+      CleaningLimits limits,
+      Supplier<Collection<? extends GcReplica>> regions,
+      Compactor compactor,
+      BackgroundBudget budget,
+      Optional<CountingQueue> counting) {
+    this.counting = counting;
     this.budget = budget;
     this.proposals = new TokenBucket(limits.floorsPerSecond(), limits.floorsPerSecond());
     this.limits = limits;
@@ -164,6 +181,7 @@ public final class GcLoop implements AutoCloseable {
 
   private void tickUnlessIdle() {
     try {
+      counts = counting.isPresent() && count(counting.get());
       if (!skipsTick()) {
         tick();
       }
@@ -174,8 +192,25 @@ public final class GcLoop implements AutoCloseable {
     }
   }
 
+  /** Counts replicas for about one tick. Returns whether there were any. */
+  private boolean count(CountingQueue queue) {
+    long end = System.nanoTime() + limits.tick().toNanos();
+    BackgroundPacer pacer = new BackgroundPacer(budget);
+    try {
+      return queue.run(() -> System.nanoTime() - end < 0, () -> {
+        if (closing) {
+          throw new CancellationException();
+        }
+        pacer.pauseIfDue();
+      });
+    } catch (CancellationException closed) {
+      return false;
+    }
+  }
+
   private boolean isIdle() {
     return !indexes
+        && !counts
         && toRewrite.isEmpty()
         && progress.settled() == target.get()
         && namespacesSettled.equals(namespaceTargets);
@@ -259,7 +294,9 @@ public final class GcLoop implements AutoCloseable {
       }
       Optional<GcPass> started = region.clean();
       if (started.isEmpty()) {
-        clean.put(id, now);
+        if (!region.waitsForParts()) {
+          clean.put(id, now);
+        }
         return false;
       }
       pass = started.get();
@@ -269,7 +306,7 @@ public final class GcLoop implements AutoCloseable {
     long gone = pass.removed();
     long goneBytes = pass.removedBytes();
     long began = System.nanoTime();
-    boolean over = pass.step(limits.recordsPerStep());
+    boolean over = pass.step(budget.stepSize(limits.recordsPerStep(), began));
     pauseAfterStep(began);
     // A step without results still costs a seek.
     records -= Math.max(1, pass.looked() - visited);

@@ -22,10 +22,7 @@ public interface GcReplica {
    */
   long dataMark();
 
-  /**
-   * Estimates the number of versions in the region's files, including removed ones. May briefly
-   * block on disk I/O.
-   */
+  /** Returns the number of versions; {@link Long#MAX_VALUE} until the replica is counted. */
   long approximateVersions();
 
   /**
@@ -39,6 +36,14 @@ public interface GcReplica {
    * disk I/O.
    */
   Optional<GcPass> clean();
+
+  /**
+   * Returns whether the last {@link #clean} has left versions, since regions that were split off
+   * still need the change index.
+   */
+  default boolean waitsForParts() {
+    return false;
+  }
 
   /** Starts to index the newest versions if some are not indexed yet. May briefly block. */
   default Optional<HeadIndexer> indexHeads() {

@@ -102,6 +102,30 @@ public final class VersionRecord {
   }
 
   /**
+   * Returns the length of a record's value. Verifies no checksum.
+   *
+   * @param start at least the first {@link #HEAD_BYTES} of the record
+   */
+  public static int valueBytes(byte[] start, int recordBytes) {
+    ByteReader in = new ByteReader(start, "version record");
+    in.takeByte();
+    int kind = in.takeByte();
+    if (kind > TOMBSTONE) {
+      kind -= NAMED;
+      in.takeLong();
+      in.takeVarint();
+    }
+    if (kind == TOMBSTONE) {
+      return 0;
+    }
+    // Create revision, version, and lease or time to live.
+    for (int field = 0; field < 3; field++) {
+      in.takeVarint();
+    }
+    return recordBytes - in.position() - 2 * Integer.BYTES;
+  }
+
+  /**
    * Returns whether the write that created the record had this idempotency key. Accepts truncated
    * records. Verifies no checksum, so the result for a corrupt record is undefined.
    */

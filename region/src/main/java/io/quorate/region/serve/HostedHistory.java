@@ -4,13 +4,12 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.region.history.GcReplica;
 import io.quorate.region.storage.GcPass;
 import io.quorate.region.storage.HeadIndexer;
-import io.quorate.region.storage.KeySizeHistogram;
+import io.quorate.region.storage.RegionCounters;
 import io.quorate.region.storage.RegionStore;
 import java.util.Optional;
 
 /** A replica in service, as seen by garbage collection. Thread-safe. */
 record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implements GcReplica {
-  private static final int SAMPLE = 2000;
 
   @Override
   public RegionDescriptor descriptor() {
@@ -39,10 +38,7 @@ record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implem
 
   @Override
   public long approximateVersions() {
-    KeySizeHistogram seen = store.measure(SAMPLE);
-    return seen.whole() || seen.storedBytes() == 0
-        ? seen.versions()
-        : (long) ((double) seen.versions() * store.approximateBytes() / seen.storedBytes());
+    return store.counters().map(RegionCounters::versions).orElse(Long.MAX_VALUE);
   }
 
   @Override
@@ -52,7 +48,12 @@ record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implem
 
   @Override
   public Optional<GcPass> clean() {
-    return store.clean();
+    return store.cleanBehindParts(System.nanoTime());
+  }
+
+  @Override
+  public boolean waitsForParts() {
+    return store.waitsForParts();
   }
 
   @Override
@@ -67,7 +68,8 @@ record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implem
 
   @Override
   public long approximateBytes() {
-    return store.approximateBytes();
+    // The files have the removed versions, and the counters the values in blob files.
+    return Math.max(store.fileBytes(), store.approximateBytes());
   }
 
   @Override

@@ -46,6 +46,7 @@ import io.quorate.region.split.LoadSample;
 import io.quorate.region.split.SplitProposer;
 import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.region.storage.RegionChecksum;
+import io.quorate.region.storage.RegionCounters;
 import io.quorate.region.storage.RegionStore;
 import java.time.Duration;
 import java.util.List;
@@ -314,16 +315,22 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
    * Blocks on disk I/O.
    */
   public KeySizeHistogram measure(long maxVersions) {
-    KeySizeHistogram size = machine
+    return machine
         .store()
         .measure(maxVersions, new BackgroundPacer(services.background())::pauseIfDue);
-    machine.size().learn(size, approximateBytes());
-    return size;
   }
 
-  /** Estimates the number of keys. May briefly block on disk I/O. */
+  /** Returns the exact amount of data; empty until the replica is counted. */
+  public Optional<RegionCounters> counters() {
+    return machine.store().counters();
+  }
+
+  /** @deprecated scans a replica that is not counted yet; use {@link #counters} */
+  @Deprecated
   public long approximateKeys() {
-    return machine.size().keys();
+    return counters()
+        .map(RegionCounters::keys)
+        .orElseGet(() -> measure(Long.MAX_VALUE).keys());
   }
 
   /** Returns the load of this replica since the last call. */
@@ -543,9 +550,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return lastRevision();
   }
 
-  /**
-   * Estimates the bytes that the replica holds on disk and in memory, from table properties only.
-   */
+  /** Returns the size of all versions; an estimate from the files until the replica is counted. */
   public long approximateBytes() {
     return machine.store().approximateBytes();
   }

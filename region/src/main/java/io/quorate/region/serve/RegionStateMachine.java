@@ -24,7 +24,6 @@ import io.quorate.region.consistency.ConsistencyChecker;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.merge.MergeListener;
 import io.quorate.region.mvcc.BulkDeletion;
-import io.quorate.region.mvcc.Version;
 import io.quorate.region.split.SplitListener;
 import io.quorate.region.storage.ApplySession;
 import io.quorate.region.storage.EntryApplier;
@@ -55,7 +54,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   private final SplitListener splitListener;
   private final MergeListener mergeListener;
   private final ConsistencyChecker consistencyChecker;
-  private final SizeEstimate size;
+
   private volatile Consumer<String> onCorruption = reason -> {};
   private volatile Runnable onBroken = () -> {};
   private final WatchHub watchers;
@@ -113,7 +112,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     this.hook = parts.hook();
     this.splitListener = parts.splitListener();
     this.mergeListener = parts.mergeListener();
-    this.size = new SizeEstimate(store);
+
     this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::damaged);
     this.watchers = parts.watchFactory().hub(store, reason -> onFailure(reason));
     // A hook receives a list of all mutations.
@@ -318,7 +317,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     RegionChanges.SplitResult splitResult =
         store.changes().split(entry.index(), entry.term(), split, splitListener.seeds());
     if (splitResult.outcome() instanceof Outcome.Split done) {
-      size.forget();
+
       if (attached != null) {
         attached.onSplit();
       }
@@ -346,7 +345,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
             .filter(MergeState.Decision::committed)
             .isPresent()) {
       RegionDescriptor right = before.pending().orElseThrow().right();
-      size.forget();
+
       // The last revision may now come from the right region. Without this call, later resolved
       // revisions would take effect only after the next write.
       watchers.applied(store.lastRevision(), List.of(), List.of(), PreviousVersions.UNKNOWN);
@@ -357,10 +356,6 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached.onMergeStep(step, done);
     }
     return outcome;
-  }
-
-  SizeEstimate size() {
-    return size;
   }
 
   ConsistencyChecker consistencyChecker() {
@@ -397,22 +392,17 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     List<Mutation> mutations = session.mutations();
     List<Mutation> events = session.events();
     long bytes = 0;
-    long createdKeys = 0;
+
     for (Mutation mutation : mutations) {
-      Version version = mutation.version();
-      if (!version.isLive()) {
-        createdKeys--;
-      } else if (version.createRevision() == version.modRevision() && version.version() == 1) {
-        createdKeys++;
-      }
+
       bytes += mutation.key().length() + mutation.version().value().length();
     }
     for (BulkDeletion deletion : session.bulkDeletions()) {
-      createdKeys -= deletion.keys();
+
       bytes += deletion.keyBytes();
       writtenKeys.add(deletion.keys());
     }
-    size.changed(createdKeys);
+
     writtenKeys.add(mutations.size());
     writtenBytes.add(bytes);
     session.restores().forEach(watchers::restored);

@@ -5,7 +5,10 @@ import io.quorate.region.storage.KeySizeHistogram;
 /**
  * Decides when the live data of a region are measured anew, since that scans all versions. The
  * stored size includes old versions, so alone it says little about the live data. Not thread-safe.
+ *
+ * @deprecated has no use in Quorate: the counters of a region give its live data
  */
+@Deprecated
 public final class SizeHistory {
   /** The live data are measured again when they may have grown by this part of the limit. */
   private static final int GROWTH_PARTS = 16;

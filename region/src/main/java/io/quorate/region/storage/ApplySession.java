@@ -83,9 +83,10 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.store = store;
     this.region = region;
     this.stored = new StoredVersions(store.cache(), stored);
-    this.changes = new SessionChanges(store.database());
+
     this.before = before;
     this.pending = new PendingVersions(this.stored);
+    this.changes = new SessionChanges(store, this.stored, pending);
     this.deletions = new BulkDeletions(store, before.descriptor(), pending);
     this.leases = new PendingLeases(new StoredLeases(store.database(), before.descriptor()));
     DedupeCache recent = region.summary().dedupeCache();
@@ -214,7 +215,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   private void add(LoggedCommand command, Mutation mutation) {
-    changes.add(mutation, pending, /* restored= */ command.command() instanceof Restore);
+    changes.add(mutation, /* restored= */ command.command() instanceof Restore);
     pending.add(mutation.key(), mutation.version());
   }
 
@@ -339,7 +340,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
           }
           // After the versions: between two parts, a watcher may follow the change index to them.
           addRecords(write::next);
-          deletions.addTo(write, budget.partBytes());
+          deletions.addTo(write, versions, budget.partBytes());
+          versions.addCounters(write.current());
           position.write(store.database(), write.current());
           write.commit(position.get());
         });
@@ -359,6 +361,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     WriteBatchEncoder batch = newBatch(/* ingested= */ false);
     addRecords(() -> batch);
     versions.addTo(batch);
+    versions.addCounters(batch);
     position.write(store.database(), batch);
     return new ApplyWrite(
         region, batch, versions::isValid, () -> updateMemory(versions), budget.retainedBytes());

@@ -66,16 +66,15 @@ final class BulkDeletions {
    *
    * @param copyBytes size of the replaced versions that are kept in memory
    */
-  void addTo(StagedWrite write, long copyBytes) {
-    ReplacedHeads replaced =
-        new ReplacedHeads(store.database(), copyBytes, store.database()::writeReplayable);
+  void addTo(StagedWrite write, SessionVersions versions, long copyBytes) {
+    ReplacedHeads replaced = versions.replacedHeads(copyBytes, store.database()::writeReplayable);
     for (int number = 0; number < all.size(); number++) {
       BulkDeletion deletion = all.get(number);
       written = 0;
       if (deletion.isOfLease()) {
-        addLease(write, replaced, deletion);
+        addLease(write, versions, replaced, deletion);
       } else {
-        addRange(write, replaced, number);
+        addRange(write, versions, replaced, number);
       }
       if (written != deletion.keys()) {
         throw new IllegalStateException("region " + region.id() + " counted " + deletion.keys()
@@ -86,44 +85,57 @@ final class BulkDeletions {
     replaced.finish();
   }
 
-  private void addRange(StagedWrite write, ReplacedHeads replaced, int number) {
+  private void addRange(
+      StagedWrite write, SessionVersions versions, ReplacedHeads replaced, int number) {
     try (KeyWalk scan = pending.scanBefore(number)) {
       while (scan.next()) {
         if (scan.isLive()) {
           WriteBatchEncoder batch = write.next();
           Bytes key = scan.key();
           Optional<Version> later = pending.writtenAfter(number, key);
-          replaced.add(key, null);
-          addTombstone(batch, all.get(number), key, /* newest= */ later.isEmpty());
+          replaceUnlessListed(replaced, key);
+          addTombstone(batch, versions, all.get(number), key, /* newest= */ later.isEmpty());
           detach(batch, key, scan.version(), later.orElse(Version.NONE));
         }
       }
     }
   }
 
-  private void addLease(StagedWrite write, ReplacedHeads replaced, BulkDeletion deletion) {
+  private void addLease(
+      StagedWrite write, SessionVersions versions, ReplacedHeads replaced, BulkDeletion deletion) {
     new StoredLeases(store.database(), region)
         .visitKeys(deletion.lease(), deletion.range(), key -> {
           WriteBatchEncoder batch = write.next();
           Version newest = pending.head(key);
           if (newest.isLive() && newest.lease() == deletion.lease()) {
-            replaced.add(key, null);
-            addTombstone(batch, deletion, key, /* newest= */ true);
+            replaceUnlessListed(replaced, key);
+            addTombstone(batch, versions, deletion, key, /* newest= */ true);
           }
           batch.delete(store.database().leaseId(), LeaseColumnFamily.key(deletion.lease(), key));
           return true;
         });
   }
 
+  /** The heads of the session's listed keys are replaced with these. */
+  private void replaceUnlessListed(ReplacedHeads replaced, Bytes key) {
+    if (!pending.keys().contains(key)) {
+      replaced.add(key, null);
+    }
+  }
+
   private void addTombstone(
-      WriteBatchEncoder batch, BulkDeletion deletion, Bytes key, boolean newest) {
+      WriteBatchEncoder batch,
+      SessionVersions versions,
+      BulkDeletion deletion,
+      Bytes key,
+      boolean newest) {
     Version tombstone = Version.tombstone(deletion.revision(), deletion.firstSub() + written++);
     Mutation mutation = new Mutation(key, tombstone, name);
     batch.put(
         store.database().changesId(),
         ChangeRecord.key(region.id(), tombstone.modRevision(), tombstone.sub()),
         ChangeRecord.encode(mutation));
-    new VersionWrite(store).add(batch, mutation, newest);
+    versions.add(batch, mutation, newest);
     store.cache().remove(key);
   }
 

@@ -5,170 +5,143 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
-import java.util.ArrayList;
+import io.quorate.region.storage.format.Lineage;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
- * Removes old versions by the change index, from the GC checkpoint up to the GC safe point, in
- * steps. A step may end inside a revision. Owned by a {@link GcPass}.
+ * Removes old versions by the change index of a region and of its former regions, from the GC
+ * checkpoint up to the GC safe point, in steps. A step may end inside a revision. Owned by a
+ * {@link GcPass}.
  */
 /*
- * The index names the version that a put replaced. But restored and copied versions can share a position, and then hide each
- * other in the index. A version that stayed behind would appear again without its tombstone. So all versions under a
- * tombstone are searched.
+ * The index names the version that a put replaced, with its size, so that version is removed without a read. Versions are
+ * searched if the entry is of an older format, or if an earlier pass may have handled it.
+ *
+ * Restored and copied versions can share a position, and then hide each other in the index. A version that stayed behind would
+ * appear again without its tombstone. So all versions under a tombstone are searched too.
  */
 final class ChangeIndexGc implements GcPass.Work {
-  private final StoreDatabase database;
+
+  private final SharedStore store;
   private final RegionDescriptor region;
-  private final long goal;
+  private final List<Lineage.Ancestor> ancestors;
+  private final GcPass.Span span;
+  private final Removals removals;
 
-  /**
-   * Last revision whose changes make the versions under them removable: the goal, or the GC safe
-   * point.
-   */
-  private final long lastReplacing;
+  /** See {@link ReplicaCounters#collectedUpTo}. */
+  private final long handledUpTo;
 
-  private final Supplier<Removals> newRemovals;
+  /** Position of the last visited change. */
+  private ChangeRevision after;
 
-  /** Key of the next index entry. */
-  private byte[] next;
-
-  private long removed;
-  private long removedBytes;
+  private long reached;
   private long visited;
 
-  /** A change with the storage key of its version. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Indexed(ChangeRecord.Change change, byte[] version) {}
-
   ChangeIndexGc(
-      StoreDatabase database,
-      RegionDescriptor region,
-      long collected,
-      long goal,
-      long lastReplacing,
-      Supplier<Removals> newRemovals) {
-    this.newRemovals = newRemovals;
-    this.database = database;
-    this.region = region;
-    this.goal = goal;
-    this.lastReplacing = lastReplacing;
-    this.next = ChangeRecord.key(region.id(), collected + 1, 0);
+      SharedStore store,
+      RegionStore region,
+      List<Lineage.Ancestor> ancestors,
+      GcPass.Span span,
+      Removals removals) {
+    this.store = store;
+    this.region = span.mark().region();
+    this.ancestors = ancestors;
+    this.span = span;
+    this.removals = removals;
+    this.handledUpTo = region.counting().collectedUpTo();
+    this.reached = span.collected();
+    this.after = ChangeRevision.endOf(span.collected());
   }
 
   @Override
-  public OptionalLong step(int records) throws RocksDBException {
-    // For each key: its first change of the step, with the version of its last one.
-    Map<Bytes, Indexed> spans = new TreeMap<>();
-    List<Indexed> atSafePoint = new ArrayList<>();
-    Removals removals = newRemovals.get();
-    try (Slice upper = new Slice(ChangeRecord.key(region.id(), lastReplacing + 1, 0));
-        ReadOptions options = new ReadOptions()
-            .setTotalOrderSeek(true)
-            .setFillCache(false)
-            .setIterateUpperBound(upper);
-        RocksIterator entry =
-            database.db().newIterator(database.family(StoreDatabase.CHANGES), options)) {
-      entry.seek(next);
-      for (int seen = 0; seen < records && StoreDatabase.isValid(entry); seen++, entry.next()) {
-        visited++;
-        ChangeRevision position = ChangeRecord.position(entry.key());
-        ChangeRecord.Change change = ChangeRecord.decode(entry.value());
-        if (!region.range().contains(change.key())) {
-          continue;
-        }
-        byte[] version = VersionKey.encode(
-            Keyspace.USER, change.key(), position.revision(), position.sub(), change.delete());
-        if (position.revision() > goal) {
-          atSafePoint.add(new Indexed(change, version));
-        } else {
-          Indexed earlier = spans.get(change.key());
-          spans.put(
-              change.key(), new Indexed(earlier == null ? change : earlier.change(), version));
-          if (earlier != null) {
-            removals.add(earlier.version());
-          }
-        }
+  public long step(int records) {
+
+    try (ChangeScan changes = ChangeScan.uncached()) {
+      for (Lineage.Ancestor ancestor : ancestors) {
+        changes.add(
+            store, ancestor.region(), after, Math.min(ancestor.upTo(), span.lastReplacing()));
       }
-      removeReplaced(spans.values(), atSafePoint, removals);
-      removed += removals.written();
-      removedBytes += removals.measuredBytes();
-      if (!StoreDatabase.isValid(entry)) {
-        return OptionalLong.empty();
+      // Check after the iterators were created: they still see entries that are deleted later.
+      if (!InheritedChanges.areComplete(store, ancestors, reached)) {
+        return GIVEN_UP;
       }
-      next = entry.key();
-      return OptionalLong.of(Math.min(goal, ChangeRecord.position(next).revision()) - 1);
+      changes.add(store, region.id(), after, span.lastReplacing());
+      collect(changes, records);
+      NotedChange next = changes.peek();
+      reached = next == null ? span.goal() : Math.min(span.goal(), next.revision()) - 1;
+      return reached;
     }
   }
 
-  /** Removes the versions under the changes. A tombstone below the safe point follows them. */
-  private void removeReplaced(
-      Collection<Indexed> spans, List<Indexed> atSafePoint, Removals removals) {
-    if (!spans.isEmpty()) {
-      // The search must not find what is already on the list.
-      removals.write();
-    }
-
-    for (Indexed span : spans) {
-      removeUnder(span, removals);
-      if (VersionKey.isTombstone(span.version())) {
-        removals.addTombstone(span.version());
+  private void collect(ChangeScan changes, int records) {
+    // For each key, the last change under which versions must be searched.
+    Map<Bytes, NotedChange> belowSafePoint = new TreeMap<>();
+    Map<Bytes, NotedChange> atSafePoint = new TreeMap<>();
+    long end = visited + records;
+    for (NotedChange next = changes.peek();
+        next != null && (visited < end || next.place().equals(after));
+        next = changes.peek()) {
+      ChangeRecord.Change entry = changes.nextEntry();
+      visited++;
+      after = next.place();
+      removals.reach(next.revision());
+      if (!entry.replacesNothing()
+          && region.range().contains(entry.key())
+          && !removeWithoutRead(entry, next.revision())) {
+        (next.revision() > span.goal() ? atSafePoint : belowSafePoint).put(entry.key(), next);
       }
     }
-    for (Indexed change : atSafePoint) {
-      removeUnder(change, removals);
+    for (Map<Bytes, NotedChange> searches : List.of(belowSafePoint, atSafePoint)) {
+      // A search must not find what is already on the list.
+      removals.write();
+      searches.values().forEach(this::removeUnder);
     }
     removals.write();
   }
 
-  private void removeUnder(Indexed kept, Removals removals) {
-    byte[] version = kept.version();
-    Optional<ChangeRevision> replaced = kept.change().replaced();
-    if (replaced.isEmpty() || VersionKey.isTombstone(version)) {
-      // Bounded by the key: the next record in data may lie behind many deleted ones.
-      try (VersionCursor versions =
-          VersionCursor.ofData(database, KeyRange.single(kept.change().key()))) {
-        for (versions.advanceTo(
-                VersionKey.seekFrom(version, Math.min(goal, VersionKey.revision(version))));
-            versions.isValid();
-            versions.next()) {
-          // The versions of a key are stored from the newest to the oldest.
-          if (Arrays.compareUnsigned(versions.place(), version) > 0) {
-            removals.add(versions);
-          }
+  /** Returns false if the versions under the change must be searched. */
+  private boolean removeWithoutRead(ChangeRecord.Change entry, long revision) {
+    if (entry.replacedBytes().isEmpty() || revision <= handledUpTo) {
+      return false;
+    }
+    ChangeRevision replaced = entry.replaced().orElseThrow();
+    if (replaced.revision() <= span.goal()) {
+      removals.add(
+          VersionKey.encode(Keyspace.USER, entry.key(), replaced.revision(), replaced.sub(), false),
+          entry.key(),
+          entry.replacedBytes().getAsInt());
+    }
+    return true;
+  }
+
+  /** Removes the versions under a change. A tombstone below the safe point follows them. */
+  private void removeUnder(NotedChange change) {
+    byte[] kept = VersionKey.encode(
+        Keyspace.USER, change.key(), change.revision(), change.place().sub(), change.delete());
+    boolean exists = false;
+    // Bounded by the key: the next record in data may lie behind many deleted ones.
+    try (VersionCursor versions =
+        VersionCursor.ofData(store.database(), KeyRange.single(change.key()))) {
+      for (versions.advanceTo(VersionKey.seekFrom(kept, Math.min(span.goal(), change.revision())));
+          versions.isValid();
+          versions.next()) {
+        // The versions of a key are stored from the newest to the oldest.
+        int order = Arrays.compareUnsigned(versions.place(), kept);
+        exists |= order == 0;
+        if (order > 0 && change.delete()) {
+          removals.add(versions);
+        } else if (order > 0) {
+          removals.add(versions.place(), change.key(), versions.valueBytes());
         }
       }
-    } else if (!replaced.get().equals(ChangeRecord.NOTHING) && replaced.get().revision() <= goal) {
-      removals.add(VersionKey.encode(
-          Keyspace.USER,
-          kept.change().key(),
-          replaced.get().revision(),
-          replaced.get().sub(),
-          false));
     }
-  }
-
-  @Override
-  public long removed() {
-    return removed;
-  }
-
-  @Override
-  public long removedBytes() {
-    return removedBytes;
+    if (exists && change.delete()) {
+      removals.addTombstone(kept);
+    }
   }
 
   @Override

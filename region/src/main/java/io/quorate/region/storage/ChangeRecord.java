@@ -8,14 +8,17 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.Version;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Encodes the column family {@code changes}: {@code region ‖ revision ‖ sub → format ‖ kind ‖ user
- * key ‖ checksum}. Format 2 has the position of the replaced version before the key. Stateless.
+ * key ‖ checksum}. Format 2 has the position of the replaced version before the key, and format 3
+ * also the length of its value. Stateless.
  */
 final class ChangeRecord {
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_REPLACED = 2;
+  private static final int FORMAT_WITH_LENGTH = 3;
   private static final int PUT = 1;
   private static final int DELETE = 2;
 
@@ -30,8 +33,18 @@ final class ChangeRecord {
    * @param delete whether the key was deleted
    * @param replaced position of the live version that the change replaced: {@link #NOTHING} if
    *     there was none, empty if it is not recorded
+   * @param replacedBytes length of that version's value, if it is recorded
    */
-  record Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {}
+  record Change(
+      Bytes key, boolean delete, Optional<ChangeRevision> replaced, OptionalInt replacedBytes) {
+    Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {
+      this(key, delete, replaced, OptionalInt.empty());
+    }
+
+    boolean replacesNothing() {
+      return replaced.isPresent() && replaced.get().equals(NOTHING);
+    }
+  }
 
   static byte[] key(RegionId region, long revision, int sub) {
     return new ByteWriter(20)
@@ -59,29 +72,32 @@ final class ChangeRecord {
   /**
    * Encodes a change with the version that it replaced. Needs feature level
    * {@link Protocol#HEAD_INDEX}.
+   *
+   * @param valueBytes length of its value, which needs {@link Protocol#REGION_COUNTERS}
    */
-  static byte[] encode(Mutation mutation, Version replaced) {
+  static byte[] encode(Mutation mutation, Version replaced, OptionalInt valueBytes) {
     Version live = replaced.orAbsent();
-    return new ByteWriter(16 + mutation.key().length())
-        .putByte(FORMAT_WITH_REPLACED)
+    ByteWriter out = new ByteWriter(32 + mutation.key().length())
+        .putByte(valueBytes.isPresent() ? FORMAT_WITH_LENGTH : FORMAT_WITH_REPLACED)
         .putByte(mutation.version().isLive() ? PUT : DELETE)
         .putVarint(live.modRevision())
-        .putVarint(live.sub())
-        .putRaw(mutation.key())
-        .putChecksum(0)
-        .toByteArray();
+        .putVarint(live.sub());
+    valueBytes.ifPresent(out::putVarint);
+    return out.putRaw(mutation.key()).putChecksum(0).toByteArray();
   }
 
   static Change decode(byte[] record) {
     ByteReader in = new ByteReader(record, "change record").checkWhole();
     int format = in.takeByte();
-    if (format != FORMAT && format != FORMAT_WITH_REPLACED) {
+    if (format < FORMAT || format > FORMAT_WITH_LENGTH) {
       throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     boolean delete = in.takeByte() == DELETE;
     Optional<ChangeRevision> replaced = format == FORMAT
         ? Optional.empty()
         : Optional.of(new ChangeRevision(in.takeVarint(), (int) in.takeVarint()));
-    return new Change(in.takeRest(), delete, replaced);
+    OptionalInt length =
+        format == FORMAT_WITH_LENGTH ? OptionalInt.of((int) in.takeVarint()) : OptionalInt.empty();
+    return new Change(in.takeRest(), delete, replaced, length);
   }
 }

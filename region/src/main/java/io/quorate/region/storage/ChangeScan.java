@@ -4,6 +4,7 @@ import io.quorate.model.RegionId;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -17,6 +18,7 @@ import org.rocksdb.Slice;
  */
 public final class ChangeScan implements AutoCloseable {
   private final List<Lane> lanes = new ArrayList<>();
+  private final boolean cached;
 
   /** Iterator over the changes of one region id. */
   private static final class Lane {
@@ -25,11 +27,12 @@ public final class ChangeScan implements AutoCloseable {
     private final ReadOptions options;
     private final RocksIterator entries;
     private @Nullable NotedChange head;
+    private ChangeRecord.@Nullable Change entry;
 
-    Lane(SharedStore store, RegionId region, ChangeRevision after, long upTo) {
+    Lane(SharedStore store, RegionId region, ChangeRevision after, long upTo, boolean cached) {
       this.store = store;
       this.upper = new Slice(ChangeRecord.key(region, upTo + 1, 0));
-      this.options = new ReadOptions().setIterateUpperBound(upper);
+      this.options = new ReadOptions().setFillCache(cached).setIterateUpperBound(upper);
       this.entries = store
           .database()
           .db()
@@ -44,6 +47,7 @@ public final class ChangeScan implements AutoCloseable {
     void fetch() {
       if (entries.isValid()) {
         ChangeRecord.Change change = ChangeRecord.decode(entries.value());
+        entry = change;
         head = new NotedChange(ChangeRecord.position(entries.key()), change.key(), change.delete());
         return;
       }
@@ -62,7 +66,18 @@ public final class ChangeScan implements AutoCloseable {
     }
   }
 
-  ChangeScan() {}
+  ChangeScan() {
+    this(/* cached= */ true);
+  }
+
+  private ChangeScan(boolean cached) {
+    this.cached = cached;
+  }
+
+  /** Returns an empty scan whose blocks are not cached. */
+  static ChangeScan uncached() {
+    return new ChangeScan(/* cached= */ false);
+  }
 
   /** Scans the index entries that one region has written itself. */
   public static ChangeScan of(SharedStore store, RegionId region, ChangeRevision after, long upTo) {
@@ -79,7 +94,7 @@ public final class ChangeScan implements AutoCloseable {
    */
   void add(SharedStore store, RegionId region, ChangeRevision after, long upTo) {
     if (upTo >= after.revision()) {
-      lanes.add(new Lane(store, region, after, upTo));
+      lanes.add(new Lane(store, region, after, upTo, cached));
     }
   }
 
@@ -93,6 +108,13 @@ public final class ChangeScan implements AutoCloseable {
     first.entries.next();
     first.fetch();
     return next;
+  }
+
+  /** Like {@link #next}, but returns the whole entry. There must be one. */
+  ChangeRecord.Change nextEntry() {
+    ChangeRecord.Change entry = Objects.requireNonNull(Objects.requireNonNull(first()).entry);
+    next();
+    return entry;
   }
 
   /** Returns the change that {@link #next} will return, without moving. */

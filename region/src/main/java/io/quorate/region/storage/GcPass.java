@@ -2,12 +2,13 @@ package io.quorate.region.storage;
 
 import io.quorate.model.RegionId;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.RegionMeta;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -19,17 +20,17 @@ import org.rocksdb.WriteBatch;
  * point stay. Not thread-safe.
  */
 /*
- * There are two methods. If the change index contains all changes since the last pass under the region's own id, only
- * these changes are processed. Otherwise all keys are scanned once. This concerns regions created by a split, for
- * changes before the split, and regions of a store that had no GC checkpoints. The scan waits until the safe point has
- * reached the start of the region's own index, so that later passes can use the index. If nothing was written since,
- * the safe point may stop exactly at the last change. Then another scan follows after the next change.
+ * There are two methods. If the change index of this store contains all changes since the last pass, under the region's own
+ * id or those of its former regions, only these changes are processed. Otherwise all keys are scanned once. This concerns merged
+ * regions, parts of a split whose former region is missing or ahead on this store, and regions of a store that had no GC
+ * checkpoints. The scan waits until the safe point has reached the start of the region's own index, so that later passes
+ * can use the index. If nothing was written since, the safe point may stop exactly at the last change. Then another scan
+ * follows after the next change. Both methods end as soon as the counters show no old version.
  *
  * No step needs the apply thread. A version that was replaced below a safe point stays replaced in every later state of
- * its key, on every replica. So it may be removed at any later time: after a split, after a snapshot install, or when
- * the range belongs to another region. Only the GC checkpoint could then describe the wrong data. It is written under a
- * lock of the region, and only if no such event has happened. After such an event or a crash, the next pass repeats
- * some steps, which then find nothing to remove.
+ * its key, on every replica. But the counters and the GC checkpoint describe one range with its data. So each write is
+ * made under a lock of the region, and a pass ends after a split, a merge or a snapshot install. After such an event or a
+ * crash, the next pass repeats some steps, which then find nothing to remove.
  *
  * A read at or above the safe point finds the newest version at or below its revision, which is never removed, or a
  * tombstone, which is removed after all versions under it. A read below the safe point checks the safe point after
@@ -46,59 +47,62 @@ public final class GcPass {
   private final SharedStore store;
   private final RegionStore region;
   private final DataMark mark;
-  /** Last revision at which every key needs only its newest version. */
-  private final long goal;
-
+  private final Span span;
+  private final Removals removals;
   private final Work work;
   private GcCheckpoint recorded;
   private int steps;
   private boolean over;
 
+  /**
+   * What a pass covers.
+   *
+   * @param collected revision up to which the region is clean at the start
+   * @param goal last revision at which every key needs only its newest version
+   * @param lastReplacing last revision whose changes make the versions under them removable: the
+   *     goal, or the one after it
+   */
+  record Span(DataMark mark, long collected, long goal, long lastReplacing) {}
+
   /** One of the two methods. */
   interface Work {
+    /** Result of a step after which the method cannot continue. */
+    long GIVEN_UP = -1;
+
     /**
      * Continues the work.
      *
      * @param records approximate number of records to visit
-     * @return revision below the goal up to which the region is clean; empty when everything is
-     *     done
+     * @return revision up to which the region is clean; the goal only when everything is done
      */
-    OptionalLong step(int records) throws RocksDBException;
-
-    /** Returns the number of versions removed so far. */
-    long removed();
-
-    /** Returns an estimate of the space of their values. */
-    long removedBytes();
+    long step(int records);
 
     /** Returns the number of records visited so far. */
     long visited();
   }
 
+  /** @param sources see {@link InheritedChanges#sources} */
   private GcPass(
-      SharedStore store, RegionStore region, DataMark mark, long goal, GcCheckpoint recorded) {
+      SharedStore store,
+      RegionStore region,
+      DataMark mark,
+      long goal,
+      GcCheckpoint recorded,
+      Optional<List<Lineage.Ancestor>> sources) {
     this.store = store;
     this.region = region;
     this.mark = mark;
-
     this.recorded = recorded;
-    this.goal = goal;
-    Supplier<Removals> removals = () -> new Removals(store, region, mark);
-    long lastReplacing = store.collectsAtSafePoint() ? goal + 1 : goal;
-    this.work = recorded.needsScan()
-        ? new FullScanGc(store.database(), mark.region().range(), goal, lastReplacing, removals)
-        : new ChangeIndexGc(
-            store.database(), mark.region(), recorded.upTo(), goal, lastReplacing, removals);
+    this.span =
+        new Span(mark, recorded.upTo(), goal, store.collectsAtSafePoint() ? goal + 1 : goal);
+    this.removals = new Removals(store, region, mark);
+    this.work = sources.isPresent()
+        ? new ChangeIndexGc(store, region, sources.get(), span, removals)
+        : new FullScanGc(store.database(), span, removals);
   }
 
-  /** Returns whether a pass up to the revision would have work. */
-  static boolean isDue(Optional<GcCheckpoint> recorded, long goal) {
-    return recorded.isEmpty()
-        || (goal > recorded.get().upTo()
-            && (!recorded.get().needsScan() || goal >= recorded.get().notedFrom() - 1));
-  }
-
-  static Optional<GcPass> of(SharedStore store, RegionStore region) {
+  /** @param limit may lower the revision up to which the pass collects */
+  static Optional<GcPass> of(SharedStore store, RegionStore region, LongUnaryOperator limit) {
     long readMark = region.readMark();
     RegionStore.State now = region.state();
     DataMark mark = new DataMark(now.descriptor(), readMark);
@@ -111,8 +115,14 @@ public final class GcPass {
       writeCheckpoint(store, region, mark, null, unknown, batch -> {});
       return Optional.empty();
     }
-    return now.gcSafePoint() > 0 && isDue(recorded, now.gcSafePoint() - 1)
-        ? Optional.of(new GcPass(store, region, mark, now.gcSafePoint() - 1, recorded.get()))
+    GcCheckpoint from = recorded.get();
+    long goal = limit.applyAsLong(Math.max(0, now.gcSafePoint() - 1));
+    if (goal <= from.upTo()) {
+      return Optional.empty();
+    }
+    Optional<List<Lineage.Ancestor>> sources = InheritedChanges.sources(store, region, from);
+    return sources.isPresent() || goal >= from.notedFrom() - 1
+        ? Optional.of(new GcPass(store, region, mark, goal, from, sources))
         : Optional.empty();
   }
 
@@ -126,20 +136,17 @@ public final class GcPass {
     if (over) {
       return true;
     }
-    try {
-      OptionalLong reached = work.step(records);
-      long upTo = reached.orElse(goal);
-      boolean done = reached.isEmpty();
-      steps++;
-      boolean trim = done || steps % STEPS_PER_TRIM == 0;
-      over = done;
-      if ((trim || upTo > recorded.upTo()) && upTo > 0 && !record(upTo, trim)) {
-        over = true;
-      }
-      return over;
-    } catch (RocksDBException e) {
-      throw store.database().readFailed("removing old versions of " + mark.region(), e);
-    }
+    boolean hasGarbage =
+        region.counters().map(known -> known.oldVersions() != 0).orElse(true);
+    long upTo = hasGarbage ? work.step(records) : span.goal();
+    boolean done = upTo == span.goal();
+    steps++;
+    boolean trim = done || steps % STEPS_PER_TRIM == 0;
+    over = upTo == Work.GIVEN_UP
+        || !mark.isCurrent(region)
+        || ((trim || upTo > recorded.upTo()) && upTo > 0 && !record(upTo, trim))
+        || done;
+    return over;
   }
 
   private boolean record(long upTo, boolean trim) {
@@ -196,12 +203,12 @@ public final class GcPass {
 
   /** Returns the number of versions removed so far. */
   public long removed() {
-    return work.removed();
+    return removals.written();
   }
 
   /** Returns an estimate of the space of their values. It covers deleted keys and blob files. */
   public long removedBytes() {
-    return work.removedBytes();
+    return removals.measuredBytes();
   }
 
   /** Returns the number of records visited so far. */

@@ -119,18 +119,13 @@ public final class HeadIndexer {
   }
 
   private boolean write(List<Found> found) {
-    boolean written = region
+    return region
         .index()
         .update(mark, index, found.stream().map(Found::key).toList(), (stored, batch) -> {
           for (int i = 0; i < found.size(); i++) {
             convert(found.get(i), stored.get(i), batch);
           }
         });
-    region
-        .summary()
-        .size()
-        .blobsChanged(found.stream().mapToLong(one -> one.head().valueBytes()).sum());
-    return written;
   }
 
   private void convert(Found found, @Nullable Head stored, WriteBatchEncoder batch) {

@@ -11,6 +11,7 @@ import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.rocksdb.WriteBatch;
 
@@ -32,6 +33,7 @@ import org.rocksdb.WriteBatch;
 final class MergeWrite {
   private final SharedStore store;
   private final ReplicaIndex heads;
+  private final ReplicaCounters counters;
   private final RegionStore.State before;
   private final RegionDescriptor whole;
   private final MergeState.Pending merge;
@@ -40,14 +42,15 @@ final class MergeWrite {
   /** @param discards whether the left region keeps its records as they are */
   MergeWrite(
       SharedStore store,
-      ReplicaIndex heads,
+      RegionStore left,
       RegionStore.State before,
       RegionDescriptor whole,
       MergeState.Pending merge,
       boolean discards) {
     this.discards = discards;
     this.store = store;
-    this.heads = heads;
+    this.heads = left.index();
+    this.counters = left.counting();
     this.before = before;
     this.whole = whole;
     this.merge = merge;
@@ -110,9 +113,11 @@ final class MergeWrite {
         // the safe point.
         RegionColumnRanges.delete(store.database(), batch, here.id(), here.range());
       }
+      ReplicaCounters.delete(store.database(), batch, left);
       store.end(batch, right.descriptor());
       store.database().write(batch);
     }
+    uniteCounters(right, dropped);
     return new RegionStore.State(
         whole,
         position,
@@ -125,6 +130,14 @@ final class MergeWrite {
                     .filter(
                         change -> !dropped || (!discards && change instanceof LockChange.MinStart)))
             .toList()));
+  }
+
+  private void uniteCounters(RegionStore right, boolean dropped) {
+    if (dropped) {
+      counters.onMerged(Optional.of(RegionCounters.ZERO), 0);
+    } else {
+      counters.onMerged(right.counters(), right.counting().collectedUpTo());
+    }
   }
 
   private IllegalStateException lacks(String reason) {

@@ -17,7 +17,7 @@ import org.rocksdb.WriteBatch;
  * Stateless.
  */
 /*
- * Records stored by key (data, lock, txn, dedupe) stay where they are. The right region's changes remain indexed under
+ * The counters are added up in memory, and stored again later. Records stored by key (data, lock, txn, dedupe) stay where they are. The right region's changes remain indexed under
  * its id, which the lineage lists.
  */
 final class MergedRegionRecords {

@@ -160,7 +160,7 @@ public final class RegionChanges {
       MergeState.Pending pending = before.merge().pending().orElseThrow();
       MergeWrite write = new MergeWrite(
           store,
-          region.index(),
+          region,
           before,
           done.region(),
           pending,
@@ -210,7 +210,9 @@ public final class RegionChanges {
     // store end permanently.
     region.guard().sequence().begin();
     synchronized (region.guard().gcLock()) {
-      region.moveTo(write.write(index, term, region.guard().removalSequence()::begin));
+      RegionStore.State after = write.write(index, term, region.guard().removalSequence()::begin);
+      region.counting().onSplit(write.children(), /* complete= */ !write.takesAway());
+      region.moveTo(after);
     }
     region.guard().sequence().end();
     if (write.takesAway()) {

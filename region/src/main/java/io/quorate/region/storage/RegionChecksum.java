@@ -15,6 +15,7 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.dedupe.DedupeStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class RegionChecksum implements AutoCloseable {
   private final long index;
   private final long revision;
   private final boolean indexed;
+  private final Optional<RegionCounters> counters;
   private final Snapshot snapshot;
   private long sum;
   private long count;
@@ -64,7 +66,9 @@ public final class RegionChecksum implements AutoCloseable {
       RegionStore.State state,
       long index,
       ComputeChecksum request,
-      boolean indexed) {
+      boolean indexed,
+      Optional<RegionCounters> counters) {
+    this.counters = counters;
     this.indexed = indexed;
     this.store = store;
     this.state = state;
@@ -87,6 +91,17 @@ public final class RegionChecksum implements AutoCloseable {
     } catch (RocksDBException e) {
       throw store.database().readFailed("checking the index of newest versions", e);
     }
+  }
+
+  /** Compares the replica's counters, if it has any, with a scan. Describes a difference. */
+  public Optional<String> wrongCounters() {
+    return counters.flatMap(kept -> {
+      RegionCounters scanned = RegionCounters.of(SizeScan.measure(
+          VersionCursor.pinned(store.database(), range, snapshot), Long.MAX_VALUE, () -> {}));
+      return scanned.equals(kept)
+          ? Optional.empty()
+          : Optional.of("kept " + kept + ", scanned " + scanned);
+    });
   }
 
   /** Scans the whole range and returns the checksum. */

@@ -15,6 +15,7 @@ import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.column.NewestReader;
 import io.quorate.region.storage.column.StoredLeases;
+import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
@@ -34,6 +35,8 @@ public final class RegionStore {
   private final RocksView versions;
   private final RegionChanges changes;
   private final ReplicaIndex index;
+  private final ReplicaCounters counters;
+  private final InheritedChanges inherited;
   private volatile State state;
   private volatile long settledLimit = Long.MAX_VALUE;
 
@@ -80,6 +83,8 @@ public final class RegionStore {
         this::gcSafePoint,
         new NewestReader(store.database(), index::isComplete));
     this.changes = new RegionChanges(store, this);
+    this.counters = new ReplicaCounters(store, this, state);
+    this.inherited = new InheritedChanges(store);
   }
 
   public Shape epochState() {
@@ -147,9 +152,27 @@ public final class RegionStore {
     return lastRevision();
   }
 
-  /** Estimates the size of the versions in bytes. */
+  /**
+   * Returns the exact amount of data. Empty until the replica is counted: for a moment after a
+   * split, and after a start without stored counters.
+   */
+  public Optional<RegionCounters> counters() {
+    return counters.get();
+  }
+
+  /** Discards counters that differ from the data. The store then counts the replica again. */
+  public void discardCounters() {
+    counters.discard();
+  }
+
+  /** Returns the size of the versions by the counters, or {@link #fileBytes} without them. */
   public long approximateBytes() {
-    return summary.size().bytes(DataMark.of(this));
+    return counters().map(RegionCounters::bytes).orElseGet(this::fileBytes);
+  }
+
+  /** Estimates the size of the versions in table files and memtables, with the removed ones. */
+  public long fileBytes() {
+    return store.database().approximateBytes(descriptor().range());
   }
 
   /**
@@ -268,6 +291,7 @@ public final class RegionStore {
       store.forget(old);
       State installed = store.load(descriptor().id());
       summary.onDataReplaced(installed);
+      counters.load(installed.gcSafePoint());
       state = installed;
       index.setStage(ReplicaIndex.recorded(store, descriptor().id()));
     });
@@ -298,8 +322,11 @@ public final class RegionStore {
    */
   public boolean end(Runnable write) {
     return guard.ownership().end(() -> {
-      write.run();
-      retire();
+      // Garbage collection must not change the counters, which a merge passes on.
+      synchronized (guard.gcLock()) {
+        write.run();
+        retire();
+      }
     });
   }
 
@@ -327,7 +354,28 @@ public final class RegionStore {
    * a time.
    */
   public Optional<GcPass> clean() {
-    return GcPass.of(store, this);
+    return GcPass.of(store, this, goal -> goal);
+  }
+
+  /**
+   * Like {@link #clean}, but does not overtake the regions that were split off this one and still
+   * need its change index.
+   */
+  public Optional<GcPass> cleanBehindParts(long nowNanos) {
+    return GcPass.of(store, this, goal -> inherited.limit(goal, nowNanos));
+  }
+
+  /** Returns whether the last {@link #cleanBehindParts} has stayed below the GC safe point. */
+  public boolean waitsForParts() {
+    return inherited.isWaiting();
+  }
+
+  InheritedChanges inherited() {
+    return inherited;
+  }
+
+  ReplicaCounters counting() {
+    return counters;
   }
 
   /** Starts to convert the keys of this replica if some may have an older layout. */
@@ -385,7 +433,9 @@ public final class RegionStore {
    * GC safe point, since older versions may be removed.
    */
   public RegionChecksum sum(long index, ComputeChecksum request) {
-    return new RegionChecksum(store, state, index, request, this.index.isComplete());
+    synchronized (guard.gcLock()) {
+      return new RegionChecksum(store, state, index, request, this.index.isComplete(), counters());
+    }
   }
 
   /** Like {@link #sum(long, ComputeChecksum)}, for all replicated records. */
@@ -400,7 +450,8 @@ public final class RegionStore {
 
   /** Same, for a long scan that pauses between versions. */
   public KeySizeHistogram measure(long maxVersions, Runnable afterVersion) {
-    return SizeScan.measure(store.database(), descriptor().range(), maxVersions, afterVersion);
+    return SizeScan.measure(
+        VersionCursor.uncached(store.database(), descriptor().range()), maxVersions, afterVersion);
   }
 
   /** Returns the stored lease records and registrations of this region. */

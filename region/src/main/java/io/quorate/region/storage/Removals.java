@@ -1,23 +1,32 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.Bytes;
 import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The deletions of one step of garbage collection, written in batches and in their order. Not
- * thread-safe.
+ * The deletions of one pass of garbage collection, written in batches and in their order. Each
+ * version must exist and be added once, since it is subtracted from the replica's counters. Writes
+ * nothing after the replica has changed. Not thread-safe.
  */
 final class Removals {
+
   /** Maximum number of deletions in one write. */
   static final int BATCH_REMOVALS = 1_000;
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Removal(byte[] place, int keyBytes, int valueBytes) {}
 
   private final SharedStore store;
   private final RegionStore region;
   private final DataMark mark;
-  private final List<byte[]> versions = new ArrayList<>();
+  private final List<Removal> versions = new ArrayList<>();
   private final List<byte[]> tombstones = new ArrayList<>();
+  private long revision;
   private long written;
   private long measuredBytes;
   private long blobBytes;
@@ -28,23 +37,28 @@ final class Removals {
     this.mark = mark;
   }
 
+  /** Called before the removals that the changes up to the revision allow. */
+  void reach(long changeRevision) {
+    revision = changeRevision;
+  }
+
   /** Removes a version that a later one has replaced. */
-  void add(byte[] version) {
-    versions.add(version);
+  void add(byte[] place, Bytes key, int valueBytes) {
+    versions.add(new Removal(place, key.length(), valueBytes));
     writeIfFull();
   }
 
-  /** Removes the version that the cursor is on, and counts its size. */
+  /** Removes the version that the cursor is on, and counts its space. */
   void add(VersionCursor cursor) {
     long bytes = cursor.recordBytes();
     // The files of heads keep a replaced version too, until their next compaction.
     boolean wasInPlace =
         store.database().hasVersionsInPlace() && bytes <= store.layout().inPlaceBytes();
     measuredBytes += wasInPlace ? 2 * bytes : bytes;
-    add(cursor.place());
+    add(cursor.place(), VersionKey.key(cursor.place()), cursor.valueBytes());
   }
 
-  /** Returns the space of those removed values whose length is known. */
+  /** Returns the space of the values of deleted keys, or that in blob files. */
   long measuredBytes() {
     return Math.max(measuredBytes, blobBytes);
   }
@@ -65,24 +79,38 @@ final class Removals {
   }
 
   void write() {
-    // If the replica has changed, the tombstones stay for a later pass. Without them it would not
-    // find their heads.
+    // The heads go first: without the tombstones, a later pass would not find them.
     if (!tombstones.isEmpty() && region.index().removeDeleted(mark, tombstones)) {
-      versions.addAll(tombstones);
+      tombstones.forEach(
+          place -> versions.add(new Removal(place, VersionKey.key(place).length(), 0)));
     }
     if (!versions.isEmpty()) {
-      WriteBatchEncoder records = new WriteBatchEncoder(64 * versions.size());
-      versions.forEach(version -> records.delete(store.database().dataId(), version));
-      long freed = store.database().hasVersionsInPlace()
-          ? store.database().blobs().remove(records, mark.region().range(), versions)
-          : 0;
-      store.database().writeReplayable(records);
-      region.summary().size().blobsChanged(freed);
-      blobBytes += freed;
-      written += versions.size();
+      synchronized (region.guard().gcLock()) {
+        if (mark.isCurrent(region)) {
+          writeVersions();
+        }
+      }
     }
     versions.clear();
     tombstones.clear();
+  }
+
+  private void writeVersions() {
+    StoreDatabase database = store.database();
+    WriteBatchEncoder records = new WriteBatchEncoder(64 * (versions.size() + 1));
+    long bytes = 0;
+    for (Removal version : versions) {
+      records.delete(database.dataId(), version.place());
+      bytes += RegionCounters.size(version.keyBytes(), version.valueBytes());
+      if (database.hasVersionsInPlace()) {
+        blobBytes += database.blobs().remove(records, version.place(), version.valueBytes());
+      }
+    }
+    RegionCounters garbage = new RegionCounters(0, 0, versions.size(), bytes);
+    region.counting().addRemoved(records, garbage);
+    database.writeReplayable(records);
+    region.counting().onRemoved(garbage, revision);
+    written += versions.size();
   }
 
   long written() {

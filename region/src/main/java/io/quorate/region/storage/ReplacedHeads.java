@@ -9,13 +9,13 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Head;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies versions in place to {@code data} before a write replaces their heads. The conversion must
- * not write from the first call until that write. Not thread-safe. Blocks on disk I/O.
+ * Handles the heads that a write replaces: copies versions in place to {@code data}, and counts
+ * live versions as old ones. The conversion must not write from the first call until that write.
+ * Not thread-safe. Blocks on disk I/O.
  */
 /*
  * A short command can replace many long values. So copies beyond a limit are written ahead, in batches of their own. That changes
@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class ReplacedHeads {
 
   private final StoreDatabase database;
+  private final StoredVersions stored;
+  private final RegionCounters.Growth growth;
   private final List<Bytes> unread = new ArrayList<>();
   private final List<Copy> copies = new ArrayList<>();
   private final long maxBytes;
@@ -33,7 +35,14 @@ final class ReplacedHeads {
   private record Copy(Bytes key, Head head) {}
 
   /** @param maxBytes size of the copies that may wait for the write */
-  ReplacedHeads(StoreDatabase database, long maxBytes, Consumer<WriteBatchEncoder> writeAhead) {
+  ReplacedHeads(
+      StoreDatabase database,
+      StoredVersions stored,
+      RegionCounters.Growth growth,
+      long maxBytes,
+      Consumer<WriteBatchEncoder> writeAhead) {
+    this.stored = stored;
+    this.growth = growth;
     this.maxBytes = maxBytes;
     this.writeAhead = writeAhead;
     this.database = database;
@@ -41,9 +50,9 @@ final class ReplacedHeads {
 
   /** @param known the stored head of the key, if it was read before */
   void add(Bytes key, @Nullable Head known) {
-    if (known != null && known.isSufficient()) {
-      copy(key, known);
-    } else if (database.hasVersionsInPlace()) {
+    if (known != null && (known.isSufficient() || !database.hasVersionsInPlace())) {
+      replace(key, known);
+    } else {
       unread.add(key);
       if (unread.size() == StoredVersions.BATCH_KEYS) {
         read();
@@ -52,15 +61,18 @@ final class ReplacedHeads {
   }
 
   private void read() {
-    List<@Nullable Head> stored = Objects.requireNonNull(database.heads()).getAll(unread);
-    for (int i = 0; i < stored.size(); i++) {
-      copy(unread.get(i), stored.get(i));
+    List<Head> heads = stored.readHeads(unread);
+    for (int i = 0; i < heads.size(); i++) {
+      replace(unread.get(i), heads.get(i));
     }
     unread.clear();
   }
 
-  private void copy(Bytes key, @Nullable Head head) {
-    if (head == null || !head.inPlace()) {
+  private void replace(Bytes key, Head head) {
+    if (head.version().isLive()) {
+      growth.replace(RegionCounters.size(key.length(), head.valueBytes()));
+    }
+    if (!head.inPlace()) {
       return;
     }
     copies.add(new Copy(key, head));

@@ -11,11 +11,7 @@ import io.quorate.region.storage.dedupe.DedupeCache;
  * @param dedupeCache idempotency keys of the newest writes; apply thread only
  */
 record ReplicaSummary(
-    KeyCounts counts,
-    RecentWrites recentWrites,
-    DedupeCache dedupeCache,
-    ReplicaLeases leases,
-    ReplicaSize size) {
+    KeyCounts counts, RecentWrites recentWrites, DedupeCache dedupeCache, ReplicaLeases leases) {
 
   static ReplicaSummary of(SharedStore store, RegionStore.State state) {
     return new ReplicaSummary(
@@ -24,8 +20,7 @@ record ReplicaSummary(
         // After a crash inside an entry, its first commands have changed unknown keys.
         new RecentWrites(state.position().startedIndex()),
         new DedupeCache(),
-        new ReplicaLeases(store, state.descriptor().range()),
-        new ReplicaSize(store.database()));
+        new ReplicaLeases(store, state.descriptor().range()));
   }
 
   /** Called after a split or a merge. Blocks on disk I/O. */

@@ -1,15 +1,19 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.Mutation;
+import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
@@ -18,38 +22,60 @@ import java.util.function.Supplier;
  */
 final class SessionChanges {
   private final StoreDatabase database;
+  private final StoredVersions stored;
+  private final PendingVersions pending;
   private final boolean recordsReplaced;
+  private final boolean recordsLengths;
   private final List<Mutation> mutations = new ArrayList<>();
   private final List<Mutation> events = new ArrayList<>();
 
-  /**
-   * For each mutation that is a put, the version that it replaces, if the change index records
-   * them.
-   */
-  private final List<Version> replaced = new ArrayList<>();
+  /** For each mutation, its entry in the change index. */
+  private final List<byte[]> entries = new ArrayList<>();
 
   private final List<KeyRange> omitted = new ArrayList<>(0);
 
-  SessionChanges(StoreDatabase database) {
-    this.database = database;
+  SessionChanges(SharedStore store, StoredVersions stored, PendingVersions pending) {
+    this.database = store.database();
+    this.stored = stored;
+    this.pending = pending;
+    this.recordsLengths = store.storesCounters();
     this.recordsReplaced = database.heads() != null;
   }
 
   /**
-   * @param before the state without the mutation
+   * Adds a mutation that is not pending yet.
+   *
    * @param restored whether the version belongs to the past, and is no event
    */
-  void add(Mutation mutation, VersionSource before, boolean restored) {
-    replaced.add(
-        recordsReplaced && mutation.version().isLive()
-            ? before.head(mutation.key())
-            : Version.NONE);
+  void add(Mutation mutation, boolean restored) {
+    entries.add(entry(mutation));
     mutations.add(mutation);
     if (mutation.omitsValue()) {
       omitted.add(KeyRange.single(mutation.key()));
     } else if (!restored) {
       events.add(mutation);
     }
+  }
+
+  private byte[] entry(Mutation mutation) {
+    if (!recordsReplaced || !mutation.version().isLive()) {
+      return ChangeRecord.encode(mutation);
+    }
+    Version replaced = pending.head(mutation.key());
+    return ChangeRecord.encode(
+        mutation,
+        replaced,
+        recordsLengths && replaced.isLive() ? valueBytes(mutation.key()) : OptionalInt.empty());
+  }
+
+  /** Returns the length of a live key's value; empty if that needs a disk read. */
+  private OptionalInt valueBytes(Bytes key) {
+    Version added = pending.added(key, VersionSource.NEWEST);
+    if (added != null) {
+      return omitted.isEmpty() ? OptionalInt.of(added.value().length()) : OptionalInt.empty();
+    }
+    Head head = stored.known(key);
+    return head == null ? OptionalInt.empty() : OptionalInt.of(head.valueBytes());
   }
 
   List<Mutation> mutations() {
@@ -69,16 +95,13 @@ final class SessionChanges {
   /** Adds the entries of the change index. */
   void write(RegionId region, Supplier<WriteBatchEncoder> batch) {
     for (int i = 0; i < mutations.size(); i++) {
-      Mutation mutation = mutations.get(i);
-      Version version = mutation.version();
+      Version version = mutations.get(i).version();
       batch
           .get()
           .put(
               database.changesId(),
               ChangeRecord.key(region, version.modRevision(), version.sub()),
-              recordsReplaced && version.isLive()
-                  ? ChangeRecord.encode(mutation, replaced.get(i))
-                  : ChangeRecord.encode(mutation));
+              entries.get(i));
     }
   }
 }

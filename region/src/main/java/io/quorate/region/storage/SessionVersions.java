@@ -28,6 +28,8 @@ final class SessionVersions {
   private final List<Mutation> mutations;
   private final VersionWrite layout;
   private final long indexUpdates;
+  private final long counterGeneration;
+  private final RegionCounters.Growth growth = new RegionCounters.Growth();
   private boolean incomplete;
 
   SessionVersions(
@@ -43,6 +45,7 @@ final class SessionVersions {
     this.mutations = mutations;
     this.layout = new VersionWrite(store);
     this.indexUpdates = region.index().updates();
+    this.counterGeneration = region.counting().generation();
   }
 
   /**
@@ -78,12 +81,38 @@ final class SessionVersions {
             version.withValue(pending.at(key, version.modRevision() - 1).value()),
             mutation.name())
         : mutation;
-    layout.add(batch, whole, pending.isNewest(key, version));
+    add(batch, whole, pending.isNewest(key, version));
+  }
+
+  /**
+   * Adds a version with its value. The caller passes its key to {@link #replacedHeads}.
+   *
+   * @param newest whether the write has no later version of the key
+   */
+  void add(WriteBatchEncoder batch, Mutation whole, boolean newest) {
+    layout.add(batch, whole, newest);
+    count(whole, newest);
+  }
+
+  private void count(Mutation whole, boolean newest) {
+    Version version = whole.version();
+    growth.addVersion(
+        RegionCounters.size(whole.key().length(), version.value().length()),
+        newest && version.isLive());
+  }
+
+  /** Returns a receiver for the keys of this write. Each key must be passed to only one, once. */
+  ReplacedHeads replacedHeads(long maxBytes, Consumer<WriteBatchEncoder> writeAhead) {
+    return new ReplacedHeads(store.database(), stored, growth, maxBytes, writeAhead);
+  }
+
+  /** Adds the replica's counters, after all versions of the write. */
+  void addCounters(WriteBatchEncoder batch) {
+    region.counting().addWritten(batch, growth.sum());
   }
 
   private ReplacedHeads replace(long newBytes, Consumer<WriteBatchEncoder> writeAhead) {
-    ReplacedHeads replaced =
-        new ReplacedHeads(store.database(), newBytes + EXTRA_COPY_BYTES, writeAhead);
+    ReplacedHeads replaced = replacedHeads(newBytes + EXTRA_COPY_BYTES, writeAhead);
     for (Iterator<Bytes> keys = pending.keys().iterator(); keys.hasNext() && !incomplete; ) {
       Bytes key = keys.next();
       replaced.add(key, stored.known(key));
@@ -96,7 +125,10 @@ final class SessionVersions {
    * and still right.
    */
   boolean isValid() {
-    return !incomplete && layout.isCurrent() && indexUpdates == region.index().updates();
+    return !incomplete
+        && layout.isCurrent()
+        && indexUpdates == region.index().updates()
+        && counterGeneration == region.counting().generation();
   }
 
   /** Returns the mutations in key order if they can be ingested as files, otherwise none. */
@@ -120,7 +152,10 @@ final class SessionVersions {
   void ingest(Ingestion ingestion, List<Mutation> sorted, WriteBatchEncoder batch) {
     RegionId id = region.descriptor().id();
     ingestion.ingest(id, sorted, layout);
-    sorted.forEach(mutation -> layout.addIngested(batch, mutation));
+    for (Mutation mutation : sorted) {
+      layout.addIngested(batch, mutation);
+      count(mutation, /* newest= */ true);
+    }
     batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
   }
 
@@ -130,7 +165,7 @@ final class SessionVersions {
    * @param evict whether to remove the keys from the cache instead of updating them
    */
   void written(boolean evict) {
-    region.summary().size().blobsChanged(layout.blobBytes());
+    region.counting().onWritten(growth.sum());
     for (Mutation mutation : mutations) {
       if (evict) {
         store.cache().remove(mutation.key());

@@ -52,10 +52,12 @@ public final class SharedStore implements AutoCloseable {
   private final long applyBytes;
   private final LayoutLimits layout;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
+  private final CountingQueue counting = new CountingQueue(opened.values());
   private final ReplicaMemory memory;
   private final Object creationLock = new Object();
   private volatile @Nullable Ingestion ingestion;
   private volatile boolean collectsAtSafePoint;
+  private volatile boolean storesCounters;
 
   /**
    * Creates a store on an open database.
@@ -143,6 +145,25 @@ public final class SharedStore implements AutoCloseable {
    */
   public void collectAtSafePoint() {
     collectsAtSafePoint = true;
+  }
+
+  /**
+   * Stores the counters of replicas from now on, and the lengths of replaced values in the change
+   * index. No older build may open the database afterwards.
+   */
+  public void storeCounters() {
+    if (!storesCounters) {
+      storesCounters = true;
+      counting.wake();
+    }
+  }
+
+  boolean storesCounters() {
+    return storesCounters;
+  }
+
+  public CountingQueue counting() {
+    return counting;
   }
 
   int ingestBytes() {
@@ -316,6 +337,7 @@ public final class SharedStore implements AutoCloseable {
 
   RegionStore opened(RegionStore region) {
     opened.put(region.descriptor().id(), region);
+    counting.wake();
     return region;
   }
 

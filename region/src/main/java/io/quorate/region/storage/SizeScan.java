@@ -2,9 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.model.Borders;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
 import org.jspecify.annotations.Nullable;
 
@@ -16,26 +14,28 @@ final class SizeScan {
   private SizeScan() {}
 
   /**
-   * Scans the range.
+   * Scans the versions of a new cursor, and closes it.
    *
    * @param maxVersions number of versions after which the scan stops; the result then covers only
    *     these
    */
-  static KeySizeHistogram measure(
-      StoreDatabase database, KeyRange range, long maxVersions, Runnable afterVersion) {
+  static KeySizeHistogram measure(VersionCursor versions, long maxVersions, Runnable afterVersion) {
     KeySizeHistogram.Builder marks = new KeySizeHistogram.Builder();
     boolean whole;
-    try (VersionCursor versions = VersionCursor.uncached(database, range)) {
+    try (versions) {
       byte @Nullable [] last = null;
+      Bytes key = Bytes.EMPTY;
       long seen = 0;
       for (versions.start(); versions.isValid() && seen < maxVersions; versions.next()) {
         byte[] place = versions.place();
-        long bytes = place.length + (long) versions.recordBytes();
+
         if (last == null || !VersionKey.sameKey(last, place)) {
-          byte[] before = last;
-          marks.key(() -> border(before, place), !VersionKey.isTombstone(place));
+          Bytes before = key;
+          Bytes next = VersionKey.key(place);
+          marks.key(() -> Borders.between(before, next), !VersionKey.isTombstone(place));
+          key = next;
         }
-        marks.version(bytes);
+        marks.version(RegionCounters.size(key.length(), versions.valueBytes()));
         last = place;
         seen++;
         afterVersion.run();
@@ -43,10 +43,5 @@ final class SizeScan {
       whole = !versions.isValid();
     }
     return marks.build(whole);
-  }
-
-  private static Bytes border(byte @Nullable [] before, byte[] place) {
-    return Borders.between(
-        before == null ? Bytes.EMPTY : VersionKey.key(before), VersionKey.key(place));
   }
 }

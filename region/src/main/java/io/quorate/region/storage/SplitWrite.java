@@ -96,6 +96,7 @@ final class SplitWrite {
       store
           .database()
           .putMeta(batch, RegionMeta.APPLIED, parent.id(), RegionMeta.position(position));
+      ReplicaCounters.delete(store.database(), batch, parent.id());
       for (RegionDescriptor child : split.children()) {
         if (livesHere(child)) {
           add(batch, child, lineage);
@@ -121,6 +122,12 @@ final class SplitWrite {
       throw StoreDatabase.failed("splitting region " + parent.id(), e);
     }
     removed.forEach(store.cache()::forget);
+    for (Lineage.Ancestor ancestor : lineage.ancestors()) {
+      store
+          .opened(ancestor.region())
+          .ifPresent(former -> children.forEach(
+              child -> former.inherited().add(child.descriptor().id())));
+    }
     return new RegionStore.State(
         parent,
         position,

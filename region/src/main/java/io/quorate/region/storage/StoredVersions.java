@@ -77,6 +77,11 @@ final class StoredVersions implements VersionSource {
     read(keys.stream().filter(key -> known(key) == null).toList());
   }
 
+  /** Reads the heads of the keys from disk, and does not remember them. */
+  List<Head> readHeads(List<Bytes> keys) {
+    return stored.heads(keys);
+  }
+
   /** Uses those hints that describe the stored state. */
   void accept(HeadHints hints, RecentWrites recent, PendingVersions pending) {
     // The leader may have applied entries that are only pending here.

@@ -16,7 +16,6 @@ import java.util.Objects;
 final class VersionWrite {
   private final SharedStore store;
   private final StorageLayout layout;
-  private long blobBytes;
 
   VersionWrite(SharedStore store) {
     this.store = store;
@@ -86,12 +85,7 @@ final class VersionWrite {
 
   private void addLength(WriteBatchEncoder batch, Mutation mutation) {
     if (layout == StorageLayout.IN_PLACE) {
-      blobBytes += store.database().blobs().add(batch, mutation.key(), mutation.version());
+      store.database().blobs().add(batch, mutation.key(), mutation.version());
     }
-  }
-
-  /** Returns the size of the long values that were added. */
-  long blobBytes() {
-    return blobBytes;
   }
 }

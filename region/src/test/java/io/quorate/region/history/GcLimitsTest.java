@@ -13,14 +13,14 @@ class GcLimitsTest {
     long least = limits.compactAfter();
 
     assertThat(limits.isWorthRewriting(least - 1, 0, 0)).isFalse();
-    assertThat(limits.isWorthRewriting(least, 2 * least, 0)).isTrue();
-    assertThat(limits.isWorthRewriting(least, 2 * least + 1, 0)).isFalse();
-    assertThat(limits.isWorthRewriting(500_000, 1_000_000, 0)).isTrue();
+    assertThat(limits.isWorthRewriting(least, least, 0)).isTrue();
+    assertThat(limits.isWorthRewriting(least, least + 1, 0)).isFalse();
+    assertThat(limits.isWorthRewriting(500_000, 500_000, 0)).isTrue();
   }
 
   @Test
   void fewLargeValuesAreWorthACompaction() {
-    assertThat(CleaningLimits.defaults().isWorthRewriting(100, 150, 150L << 20)).isTrue();
+    assertThat(CleaningLimits.defaults().isWorthRewriting(100, 50, 150L << 20)).isTrue();
     assertThat(CleaningLimits.defaults().isWorthRewriting(0, 0, 150L << 20)).isFalse();
   }
 

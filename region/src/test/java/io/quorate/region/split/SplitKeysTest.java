@@ -175,6 +175,7 @@ class SplitKeysTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void historyThatGrowsIsMeasuredEverLessOften() {
     SizeHistory history = new SizeHistory();
     KeySizeHistogram live = data(100, 1, 100);
@@ -189,6 +190,7 @@ class SplitKeysTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void newKeysAreMeasuredSoon() {
     SizeHistory history = new SizeHistory();
     assertThat(history.isDue(99_999, 999, LIMITS)).isFalse();

@@ -84,7 +84,7 @@ final class GcProperties {
   }
 
   /** Creates new regions on this store, without logs. */
-  private static final class SplitRecorder implements SplitGroupSeeder {
+  static final class SplitRecorder implements SplitGroupSeeder {
     @Override
     public StoreId self() {
       return new StoreId(1);
@@ -166,7 +166,18 @@ final class GcProperties {
       }
     }
 
+    /** Counts the replica, and lets the feature level be known after some time. */
+    void count(Part part) {
+      if (random.nextBoolean()) {
+        store.store().storeCounters();
+      }
+      part.region.counting().count(() -> {});
+    }
+
     private void maybeIndex(Part part) {
+      if (random.nextInt(4) == 0) {
+        count(part);
+      }
       if (random.nextInt(3) == 0) {
         index(part);
       }
@@ -187,7 +198,7 @@ final class GcProperties {
      */
     boolean clean(Part part, int records) {
       if (part.pass.isEmpty()) {
-        part.pass = part.region.clean();
+        part.pass = random.nextBoolean() ? part.region.clean() : part.region.cleanBehindParts(0);
       }
       boolean any = part.pass.isPresent();
       if (any && part.pass.get().step(records)) {
@@ -432,6 +443,9 @@ final class GcProperties {
           }
         }
         assertThat(stored(part)).isEqualTo(expected);
+        count(part);
+        assertThat(part.region.counters()).isPresent();
+        store.checkCounters(part.region);
         HeadIndex heads = store.store().database().heads();
         if (heads != null) {
           List<Bytes> collected = part.model.history().keySet().stream()
@@ -514,6 +528,10 @@ final class GcProperties {
         }
         default -> world.checkReads(part);
       }
+      if (random.nextInt(4) == 0) {
+        world.count(world.parts.get(random.nextInt(world.parts.size())));
+      }
+      world.parts.forEach(each -> world.store.checkCounters(each.region));
     }
   }
 

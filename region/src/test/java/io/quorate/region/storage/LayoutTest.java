@@ -130,6 +130,7 @@ class LayoutTest {
     store.reopen();
     region = store.store().open(ID);
     RegionStore other = store.create(2, KeyRange.prefix(Bytes.utf8("l")));
+    TestStore.count(store.store());
     for (int keys = 100; keys <= 200; keys += 100) {
       writeBlobFile(keys - 100, keys);
       assertThat(blobFileBytes() / LONG).isBetween((long) keys, keys + 2L);

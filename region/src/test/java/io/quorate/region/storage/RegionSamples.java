@@ -85,6 +85,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -185,8 +186,24 @@ final class RegionSamples {
         "change-with-replaced",
         new ChangeRecord.Change(KEY, false, Optional.of(new ChangeRevision(1, 2))),
         change -> ChangeRecord.encode(
-            new Mutation(change.key(), VERSION), new Version(1, 2, 1, 1, 0, VALUE)),
+            new Mutation(change.key(), VERSION),
+            new Version(1, 2, 1, 1, 0, VALUE),
+            OptionalInt.empty()),
         ChangeRecord::decode);
+    add(
+        "change-with-length",
+        new ChangeRecord.Change(
+            KEY, false, Optional.of(new ChangeRevision(1, 2)), OptionalInt.of(300)),
+        change -> ChangeRecord.encode(
+            new Mutation(change.key(), VERSION),
+            new Version(1, 2, 1, 1, 0, VALUE),
+            change.replacedBytes()),
+        ChangeRecord::decode);
+    add(
+        "region-counters",
+        new RegionCounters(1, 200, 3, 40_000),
+        RegionCounters::encode,
+        RegionCounters::decode);
     add("head", Head.of(VERSION.withTtl(39)), Head::encode, Head::decode);
     add("head-of-long-value", new Head(VERSION.withoutValue(), 300), Head::encode, Head::decode);
     add("head-in-place", Head.inPlace(VERSION, -5, 6), Head::encode, Head::decode);

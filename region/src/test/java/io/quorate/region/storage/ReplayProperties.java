@@ -85,6 +85,8 @@ final class ReplayProperties {
     referenceDisk = disk(
         new SharedStoreConfig(0).withLayout(TestStore.SMALL_LIMITS), TestStore.Layout.IN_PLACE);
     reference = referenceDisk.create(ID.value(), KeyRange.ALL);
+    referenceDisk.store().storeCounters();
+    TestStore.count(referenceDisk.store());
   }
 
   private TestStore disk(SharedStoreConfig config, TestStore.Layout layout) {
@@ -125,9 +127,12 @@ final class ReplayProperties {
       }
     }
     collectGarbage(reference);
+    referenceDisk.checkCounters(reference);
     for (Replica replica : replicas) {
       replica.catchUp();
       collectGarbage(replica.region);
+      TestStore.count(replica.disk.store());
+      assertThat(replica.region.counters()).isPresent().isEqualTo(reference.counters());
       assertThat(replica.region.leaseRecords().count())
           .isEqualTo(
               reference.leaseRecords().owned(KeyRange.ALL, Integer.MAX_VALUE).size());
@@ -144,6 +149,7 @@ final class ReplayProperties {
             "omitted value",
             "bulk deletion",
             "deferred result",
+            "stored counters",
             "shared write");
   }
 
@@ -289,6 +295,7 @@ final class ReplayProperties {
   private static long checksum(RegionStore region) {
     try (RegionChecksum checksum = region.sum(1, 0)) {
       assertThat(checksum.wronglyIndexedKeys()).isEmpty();
+      assertThat(checksum.wrongCounters()).isEmpty();
       return checksum.run().sum();
     }
   }
@@ -342,8 +349,10 @@ final class ReplayProperties {
             installSnapshot();
           }
         }
+        case 11 -> TestStore.count(disk.store());
         default -> region.load(List.of(new Commands(random, Bytes.utf8("k/")).key()));
       }
+      disk.checkCounters(region);
     }
 
     void catchUp() {
@@ -445,7 +454,11 @@ final class ReplayProperties {
       if (random.nextInt(10) == 0) {
         disk.use(TestStore.Layout.IN_PLACE);
       }
+      if (random.nextBoolean()) {
+        disk.store().storeCounters();
+      }
       region = disk.store().open(ID);
+      count("stored counters", region.counters().isPresent());
       if (random.nextBoolean()) {
         TestStore.index(region);
       }

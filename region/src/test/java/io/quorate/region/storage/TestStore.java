@@ -1,5 +1,7 @@
 package io.quorate.region.storage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
@@ -134,6 +136,30 @@ public final class TestStore implements AutoCloseable {
     RegionStore created = store.open(descriptor.id());
     index(created);
     return created;
+  }
+
+  /** Counts the replicas without counters. */
+  static void count(SharedStore store) {
+    store.counting().run(() -> true, () -> {});
+  }
+
+  /** Compares the counters of a replica, if it has any, with its versions. */
+  void checkCounters(RegionStore region) {
+    long keys = 0;
+    long liveBytes = 0;
+    long bytes = 0;
+    List<KeyVersion> all = versions(store, region.descriptor().range());
+    for (int i = 0; i < all.size(); i++) {
+      KeyVersion one = all.get(i);
+      long size = 40L + one.key().length() + one.version().value().length();
+      bytes += size;
+      if (one.version().isLive() && (i == 0 || !all.get(i - 1).key().equals(one.key()))) {
+        keys++;
+        liveBytes += size;
+      }
+    }
+    RegionCounters expected = new RegionCounters(keys, liveBytes, all.size(), bytes);
+    region.counters().ifPresent(kept -> assertThat(kept).isEqualTo(expected));
   }
 
   /** Completes the index of newest versions, if the store has one. */

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does a store's periodic work for namespaces: passes their GC safe points on, measures their
- * regions, and empties the regions of dropped ones. It keeps nothing on disk: after a crash the
- * next leader of such a region finds what is left.
+ * Does a store's periodic work for namespaces: passes their GC safe points on, reports the sizes of
+ * their regions, and empties the regions of dropped ones. It keeps nothing on disk: after a crash
+ * the next leader of such a region finds what is left.
  *
  * <p>Owner: {@code StoreNode}. Has its own threads, which start with the first namespace or quota.
  */
@@ -219,7 +219,7 @@ public final class NamespaceLoop implements AutoCloseable {
   public void close() {
     boolean repairStopped = repairThread.interrupt(CLOSE_TIMEOUT);
     if (!thread.interrupt(CLOSE_TIMEOUT) || !repairStopped) {
-      throw new IllegalStateException("the scan of a namespace did not stop in time");
+      throw new IllegalStateException("the work for namespaces did not stop in time");
     }
   }
 }

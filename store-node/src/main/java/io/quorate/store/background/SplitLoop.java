@@ -16,7 +16,6 @@ import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
 import io.quorate.region.split.BusyRegions;
 import io.quorate.region.split.LoadSample;
-import io.quorate.region.split.SizeHistory;
 import io.quorate.region.split.SplitKeys;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.region.storage.KeySizeHistogram;
@@ -72,7 +71,6 @@ public final class SplitLoop implements AutoCloseable {
   private final BusyRegions busyRegions;
 
   // Confined to the thread.
-  private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private long loadCheckedAt;
 
@@ -93,18 +91,14 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   private void checkSizes() {
-    List<RegionHost> led = engine.led();
-    sizes.keySet().retainAll(ids(led));
+
     Optional<Double> replicasPerStore = Optional.empty();
-    for (RegionHost region : led) {
+    for (RegionHost region : engine.led()) {
       RegionDescriptor now = region.descriptor();
       if (splitByLeases(region, now.epoch())) {
         continue;
       }
-      long bytes = region.approximateBytes();
-      SizeHistory history = sizes.computeIfAbsent(now.id(), id -> new SizeHistory());
-      long liveKeys = region.approximateKeys();
-      if (!history.isDue(bytes, liveKeys, config.limits())) {
+      if (!isTooLarge(region, config.limits())) {
         continue;
       }
       replicasPerStore = replicasPerStore.or(this::replicasPerStore);
@@ -113,23 +107,29 @@ public final class SplitLoop implements AutoCloseable {
       }
       SplitLimits limits =
           config.limits().grownFor(replicasPerStore.get() / now.peers().size());
-      if (history.isDue(bytes, liveKeys, limits)) {
-
-        KeySizeHistogram size = region.measure(config.maxVersions());
-
-        history.measured(size, bytes);
-        List<Bytes> keys = SplitKeys.bySize(size, limits);
-        if (!keys.isEmpty()
-            && !split(
-                    region,
-                    now.epoch(),
-                    keys,
-                    "size " + size.bytes() + " B, " + size.keys() + " keys")
-                .isEmpty()) {
-          sizes.remove(now.id());
-        }
+      if (isTooLarge(region, limits)) {
+        splitBySize(region, now.epoch(), limits);
       }
     }
+  }
+
+  private static boolean isTooLarge(RegionHost region, SplitLimits limits) {
+    return region
+        .counters()
+        .filter(size ->
+            size.keys() > 1 && (size.liveBytes() >= limits.bytes() || size.keys() >= limits.keys()))
+        .isPresent();
+  }
+
+  private void splitBySize(RegionHost region, RegionEpoch epoch, SplitLimits limits) {
+    KeySizeHistogram size = region.measure(config.maxVersions());
+    List<Bytes> keys = SplitKeys.bySize(size, limits);
+    if (keys.isEmpty() && isTooLarge(region, limits)) {
+      // The last key has most of the data, or the scan has ended early. Without a split, every
+      // check would scan again.
+      keys = SplitKeys.middle(size).stream().toList();
+    }
+    split(region, epoch, keys, "size " + size.bytes() + " B, " + size.keys() + " keys");
   }
 
   /**

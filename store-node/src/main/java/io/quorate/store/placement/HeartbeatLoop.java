@@ -22,14 +22,17 @@ import io.quorate.region.membership.ReplicaHealth;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
 import io.quorate.region.split.BusyRegions;
+import io.quorate.region.storage.RegionCounters;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +91,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final Map<RegionId, Long> versions = new HashMap<>();
   /** Log index of the last reported consistency check, by region. */
   private final Map<RegionId, Long> checked = new HashMap<>();
+
+  private final Set<RegionId> uncounted = new HashSet<>();
 
   /** Confined to the stream, which delivers one response at a time. */
   private final ClockComparison clock;
@@ -285,12 +290,14 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     reported.keySet().retainAll(leading);
     health.keySet().retainAll(leading);
     checked.keySet().retainAll(leading);
+    uncounted.retainAll(leading);
     versions.keySet().retainAll(leading);
   }
 
   private boolean hasChanges(RegionHost region) {
     RegionId id = region.descriptor().id();
     return !health.getOrDefault(id, ReplicaHealth.GOOD).equals(region.health())
+        || (uncounted.contains(id) && region.counters().isPresent())
         || region
             .lastCheck()
             .filter(check -> check.sum().index() != checked.getOrDefault(id, 0L))
@@ -301,16 +308,28 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     return regions.stream().map(region -> region.descriptor().id()).toList();
   }
 
+  private void addSize(RegionHost region, RegionHeartbeat.Builder heartbeat) {
+    Optional<RegionCounters> size = region.counters();
+    if (size.isPresent()) {
+      uncounted.remove(region.descriptor().id());
+      heartbeat
+          .setApproximateBytes(size.get().bytes())
+          .setApproximateKeys(size.get().keys());
+    } else {
+      uncounted.add(region.descriptor().id());
+      heartbeat.setApproximateBytes(region.approximateBytes()).setUncounted(true);
+    }
+  }
+
   private RegionHeartbeat regionHeartbeat(RegionHost region, long term, long now) {
     RegionStats stats = region.stats();
     Reported before = reported.putIfAbsent(region.descriptor().id(), new Reported(stats, now));
     RegionHeartbeat.Builder heartbeat = RegionHeartbeat.newBuilder()
         .setRegion(Wire.region(region.descriptor()))
         .setTerm(term)
-        .setApproximateBytes(region.approximateBytes())
-        .setApproximateKeys(region.approximateKeys())
         .setLeases(region.leases().count())
         .setAppliedIndex(region.appliedIndex());
+    addSize(region, heartbeat);
     addSplitRegions(region, heartbeat);
     BusyRegions.Report busy = busyRegions.report(region.descriptor());
     heartbeat.setLoadSplitKey(busy.splitKey().toByteString()).setAtLoadLimit(busy.atLimit());

@@ -15,7 +15,11 @@ import io.quorate.client.watch.WatchOptions;
 import io.quorate.datamove.Background;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.history.GcLoop;
+import io.quorate.region.serve.RegionHost;
+import io.quorate.region.storage.KeySizeHistogram;
+import io.quorate.region.storage.RegionCounters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,6 +132,7 @@ final class Scenario {
     collectGarbage(end);
     observeViews(end);
     neighbours.ifPresent(Neighbours::assertUnchanged);
+    compareCounters();
     long last = touch();
     IntStream.rangeClosed(1, ModelCluster.STORES).forEach(run.cluster()::assertHealthy);
     return last;
@@ -257,6 +262,22 @@ final class Scenario {
             IntStream.range(0, Requests.KEYS).mapToObj(key -> KeyRange.single(Requests.key(key))))
         .forEach(range ->
             workload.observe("read from store " + store, range, end, near.range(range, local)));
+  }
+
+  /** Compares the counters of every replica with a scan, while nothing changes them. */
+  private void compareCounters() {
+    for (int store = 1; store <= ModelCluster.STORES; store++) {
+      StoreEngine engine = run.cluster().engine(store);
+      Run.eventually("the counters on store " + store).untilAsserted(() -> {
+        for (RegionHost replica : engine.regions()) {
+          KeySizeHistogram scan = replica.measure(Long.MAX_VALUE);
+          assertThat(replica.counters())
+              .as("%s", replica.descriptor())
+              .hasValue(new RegionCounters(
+                  scan.keys(), scan.bytes(), scan.versions(), scan.storedBytes()));
+        }
+      });
+    }
   }
 
   private void collectGarbage(long end) {

@@ -2,28 +2,23 @@ package io.quorate.region.storage.column;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.format.RegionMeta;
-import java.util.List;
 import java.util.OptionalLong;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * The blob files in which RocksDB keeps the long values of {@code data}, so that compactions do not
- * rewrite them. RocksDB does not know their size for a key range. So the family {@code sizes} has
- * the length of each under its {@link VersionKey}. It serves only estimates. Thread-safe. Blocks on
- * disk I/O.
+ * rewrite them. RocksDB does not know which key ranges have any. So the family {@code sizes} has
+ * the length of each under its {@link VersionKey}. It serves only to choose compactions.
+ * Thread-safe. Blocks on disk I/O.
  */
 public final class BlobFiles {
   /** Size at which a file is complete. */
@@ -41,11 +36,8 @@ public final class BlobFiles {
   /** Share of the files that one compaction rewrites: RocksDB's default. */
   private static final double OLDEST_SHARE = 0.25;
 
-  /** Number of lengths from which the rest of a range is extrapolated. */
-  private static final int SAMPLE = 16_384;
-
   private final StoreDatabase database;
-  private final ColumnFamilyHandle sizes;
+
   private final int sizesId;
   private final int minBytes;
 
@@ -55,7 +47,7 @@ public final class BlobFiles {
 
   private BlobFiles(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
     this.database = database;
-    this.sizes = sizes;
+
     this.sizesId = sizes.getID();
     this.minBytes = minBytes;
   }
@@ -82,66 +74,21 @@ public final class BlobFiles {
     return files;
   }
 
-  /**
-   * Records the length of a version's value if it is long. Returns the recorded length, otherwise
-   * 0.
-   */
-  public int add(WriteBatchEncoder batch, Bytes key, Version version) {
+  /** Records the length of a version's value if it is long. */
+  public void add(WriteBatchEncoder batch, Bytes key, Version version) {
     int length = version.value().length();
-    if (length < minBytes) {
+    if (length >= minBytes) {
+      batch.put(sizesId, VersionKey.encode(Keyspace.USER, key, version), RegionMeta.number(length));
+    }
+  }
+
+  /** Deletes the length of a version's value if it is long. Returns that length, otherwise 0. */
+  public int remove(WriteBatchEncoder batch, byte[] version, int valueBytes) {
+    if (valueBytes < minBytes) {
       return 0;
     }
-    batch.put(sizesId, VersionKey.encode(Keyspace.USER, key, version), RegionMeta.number(length));
-    return length;
-  }
-
-  /** Deletes the lengths of versions in a range, and returns their sum. */
-  public long remove(WriteBatchEncoder batch, KeyRange range, List<byte[]> versions) {
-    if (estimate(range, 1) == 0) {
-      return 0;
-    }
-    long bytes = 0;
-    for (byte[] version : versions) {
-      byte[] length = database.read(StoreDatabase.SIZES, version);
-      if (length != null) {
-        batch.delete(sizesId, version);
-        bytes += decode(length);
-      }
-    }
-    return bytes;
-  }
-
-  /** Estimates the length of all long values in the range. */
-  public long estimate(KeyRange range) {
-    return estimate(range, SAMPLE);
-  }
-
-  private long estimate(KeyRange range, int sample) {
-    byte[] lower = DataRange.lower(range);
-    byte[] upper = DataRange.upper(range.end());
-    try (Slice end = new Slice(upper);
-        ReadOptions options = new ReadOptions().setIterateUpperBound(end);
-        RocksIterator lengths = database.db().newIterator(sizes, options)) {
-      long bytes = 0;
-      lengths.seek(lower);
-      for (int seen = 0; StoreDatabase.isValid(lengths); seen++, lengths.next()) {
-        if (seen == sample) {
-          double part = (double) DataRange.fileBytes(database.db(), sizes, lower, lengths.key());
-          return part == 0
-              ? bytes
-              : (long) (bytes
-                  * Math.max(1, DataRange.fileBytes(database.db(), sizes, lower, upper) / part));
-        }
-        bytes += decode(lengths.value());
-      }
-      return bytes;
-    } catch (RocksDBException e) {
-      throw database.readFailed("estimating the size of a range", e);
-    }
-  }
-
-  private static long decode(byte[] length) {
-    return RegionMeta.number(length, "length of a value");
+    batch.delete(sizesId, version);
+    return valueBytes;
   }
 
   /** Returns the size of all blob files, with their garbage. */

@@ -297,16 +297,14 @@ public final class StoreDatabase {
     return new DiskFailedException(doing + " failed: " + cause.getMessage(), cause);
   }
 
-  /**
-   * Estimates the size of the range's versions on disk and in memory, in bytes.
-   *
-   * @param blobBytes size of its long values
-   */
-  public long approximateBytes(KeyRange range, long blobBytes) {
-    // No sum: RocksDB also counts long values while they are in memtables or in ingested files.
-    long bytes = Math.max(
-        blobBytes, DataRange.bytes(this, RegionColumnRanges.byKey(range).get(0)));
-    return hasVersionsInPlace() ? bytes + DataRange.bytes(this, HeadIndex.slice(range)) : bytes;
+  /** Estimates the size of the range's versions on disk and in memory, without blob files. */
+  public long approximateBytes(KeyRange range) {
+    long bytes = approximateBytes(RegionColumnRanges.byKey(range).get(0));
+    return hasVersionsInPlace() ? bytes + approximateBytes(HeadIndex.slice(range)) : bytes;
+  }
+
+  public long approximateBytes(RegionColumnRanges.FamilySlice slice) {
+    return DataRange.bytes(this, slice);
   }
 
   /** Estimates the size of the range's keys with their newest short values. */

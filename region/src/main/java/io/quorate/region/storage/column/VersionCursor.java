@@ -163,6 +163,11 @@ public final class VersionCursor implements AutoCloseable {
     return onHead ? head.toVersionRecord().length : data.valueBytes();
   }
 
+  /** Returns the length of the value. */
+  public int valueBytes() {
+    return onHead ? head.valueBytes() : VersionRecord.valueBytes(recordStart(), data.valueBytes());
+  }
+
   @Override
   public void close() {
     iterators.close();

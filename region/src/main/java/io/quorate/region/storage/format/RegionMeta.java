@@ -37,6 +37,12 @@ public final class RegionMeta {
    */
   public static final byte INDEXED = 'i';
 
+  /** The counters of a replica as if nothing were removed, see {@code ReplicaCounters}. */
+  public static final byte WRITTEN = 'c';
+
+  /** What garbage collection has removed of {@link #WRITTEN}. */
+  public static final byte REMOVED = 'o';
+
   /** The log entry of which only the first commands are applied, see {@link Position#commands}. */
   public static final byte PARTIAL_ENTRY = 'e';
 
@@ -48,7 +54,16 @@ public final class RegionMeta {
 
   /** Kinds that are part of the region's replicated state and included in its snapshots. */
   public static final List<Byte> STATE = List.of(
-      DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START, INGESTING);
+      DESCRIPTOR,
+      APPLIED,
+      GC_SAFE_POINT,
+      LINEAGE,
+      GC_CHECKPOINT,
+      MERGE,
+      MIN_START,
+      INGESTING,
+      WRITTEN,
+      REMOVED);
 
   public static final int FORMAT = 1;
   /** Format of an applied position whose effects are still partly staged. */
