@@ -57,7 +57,7 @@ final class StoreOptions {
       paramLabel = "SIZE",
       converter = Quantities.Size.class,
       description =
-          "Applied data that still use RocksDB's write-ahead log after a start, split, merge or move. Later data are recovered from the Raft log. Default: 16MiB.")
+          "Applied data that still use RocksDB's write-ahead log after a start, split or merge. Later data are recovered from the Raft log. Default: 16MiB.")
   private long walBypassAfter = StoreConfig.WAL_BYPASS_AFTER_BYTES;
 
   @Option(

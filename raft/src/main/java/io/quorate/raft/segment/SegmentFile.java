@@ -102,13 +102,19 @@ final class SegmentFile implements AutoCloseable {
     return size;
   }
 
-  /** Writes a block, and zeros behind it if the file must grow. */
-  void write(ByteBuffer block, long offset) throws IOException {
+  /**
+   * Writes a block.
+   *
+   * @param preallocate whether zeros follow the block if the file must grow
+   */
+  void write(ByteBuffer block, long offset, boolean preallocate) throws IOException {
     long end = offset + block.remaining();
     writeFully(block, offset);
-    if (end > size) {
+    if (end > size && preallocate) {
       writeFully(EXTENSION.duplicate(), end);
       size = end + EXTENSION.capacity();
+    } else {
+      size = Math.max(size, end);
     }
   }
 

@@ -74,6 +74,8 @@ public final class SegmentedLog implements AutoCloseable {
   // Used by writes only.
   private SegmentFile current;
 
+  private boolean preallocating = true;
+
   private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
 
   /** Position of the last block. */
@@ -233,6 +235,14 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
+   * Sets whether the next writes extend new files by zeros. That makes syncs faster, but writes
+   * each page twice. Only the writing thread may call it.
+   */
+  public void setPreallocating(boolean enabled) {
+    preallocating = enabled;
+  }
+
+  /**
    * Appends the batches as one block. They are durable when the method returns. After an exception
    * nothing more may be written.
    */
@@ -258,7 +268,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
     long position = SegmentPosition.of(current.number(), offset);
     SegmentFormat.seal(block, position, last, length);
-    current.write(block.position(0), offset);
+    current.write(block.position(0), offset, preallocating);
     if (config.sync()) {
       current.sync();
       onSynced.synced(position);

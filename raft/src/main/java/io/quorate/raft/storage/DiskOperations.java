@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
  */
 final class DiskOperations {
   private final Set<Operation> running = ConcurrentHashMap.newKeySet();
+  private final DiskSaturation saturation = new DiskSaturation();
   private volatile LongConsumer syncListener = nanos -> {};
 
   /** An operation in progress. Closing it reports its end. */
@@ -61,6 +62,11 @@ final class DiskOperations {
   }
 
   void onSynced(long nanos) {
+    saturation.onSynced(nanos, System.nanoTime());
     syncListener.accept(nanos);
+  }
+
+  DiskSaturation saturation() {
+    return saturation;
   }
 }

@@ -244,7 +244,7 @@ final class EntryStore {
       long position = end();
       WriteBatchEncoder batch = next.at(position);
       rows.delete(batch, from, entries.lastMoved());
-      if (!database.logWriter().tryAppend(batch)) {
+      if (!database.tryAppendAfterFlush(batch)) {
         return false;
       }
       entries.discardBefore(position);

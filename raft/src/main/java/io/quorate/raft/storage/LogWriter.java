@@ -104,14 +104,9 @@ public final class LogWriter {
     }
   }
 
-  /** Like {@link #append}, but returns false if the disk has failed or the database is closed. */
-  boolean tryAppend(WriteBatchEncoder batch) {
-    return trySuspendBypass() && tryAppendIndependent(batch);
-  }
-
   /**
    * Makes earlier replayable writes durable not later than the next append. Returns false like
-   * {@link #tryAppend}.
+   * {@link #tryAppendIndependent}.
    */
   boolean trySuspendBypass() {
     try {

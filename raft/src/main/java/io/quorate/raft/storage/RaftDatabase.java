@@ -265,19 +265,53 @@ public final class RaftDatabase implements AutoCloseable {
     return segments != null && call("write failed", () -> bypass.tryWriteUnlogged(batch));
   }
 
+  /**
+   * Writes data that the caller deletes after a crash unless it has called {@link #flush} since. It
+   * bypasses the write-ahead log unless the database logs all writes.
+   */
+  public void writeDisposable(WriteBatch batch) {
+    if (segments == null || config.walBypassAfterBytes() == RaftDatabaseConfig.NO_WAL_BYPASS) {
+      writeIndependent(batch);
+    } else {
+      run("write failed", () -> bypass.writeDisposable(batch));
+    }
+  }
+
+  /**
+   * Flushes earlier replayable writes that have bypassed the write-ahead log, so that an
+   * {@linkplain #writeIndependent independent write} may depend on them. Unlike {@link #write}, it
+   * lets later ones bypass the log, too, unless it is called many times in a row.
+   */
+  public void flushReplayable() {
+    runFlush(bypass::flushUnlogged);
+  }
+
+  /**
+   * Appends Raft state that depends on earlier replayable writes. Returns true when it is durable;
+   * false if the disk has failed or the database is closed.
+   */
+  boolean tryAppendAfterFlush(WriteBatchEncoder records) {
+    try {
+      flushReplayable();
+    } catch (DiskFailedException | ClosedException e) {
+      return false;
+    }
+    return writer.tryAppendIndependent(records);
+  }
+
   /** Like {@link #write}, for a batch that may become durable before earlier replayable writes. */
-  void writeIndependent(WriteBatch batch) {
+  public void writeIndependent(WriteBatch batch) {
     run("write failed", () -> bypass.writeLogged(batch));
   }
 
-  /** Makes all earlier writes durable. */
+  /** Makes all earlier writes durable, except disposable ones. */
   public void sync() {
     runFlush(bypass::suspend);
     syncWal();
   }
 
-  /** Makes all earlier writes durable, except replayable ones. */
-  void syncWal() {
+  /** Makes all earlier writes durable, except replayable and disposable ones. */
+  public void syncWal() {
     run("sync failed", () -> {
       long written = bypass.recoverableSequence();
       db.flushWal(true);
@@ -362,6 +396,14 @@ public final class RaftDatabase implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns whether the Raft log has waited for the disk most of the last seconds. Optional writes
+   * should be deferred then.
+   */
+  public boolean isDiskSaturated() {
+    return operations.saturation().isSaturated(System.nanoTime());
+  }
+
   /** Whether the disk has failed: nothing can be written any more. */
   public boolean hasFailed() {
     return failure.get() != null;
@@ -421,7 +463,7 @@ public final class RaftDatabase implements AutoCloseable {
       }
       if (failure.get() == null) {
         bypass.suspend();
-        long written = db.getLatestSequenceNumber();
+        long written = bypass.recoverableSequence();
         db.flushWal(true);
         syncMarker.synced(written);
       }

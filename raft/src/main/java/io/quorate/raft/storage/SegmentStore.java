@@ -57,6 +57,7 @@ final class SegmentStore implements AutoCloseable {
         database.operations(),
         SegmentBatch::length,
         batches -> {
+          log.setPreallocating(!database.isDiskSaturated());
           log.write(batches);
           inventory.extendTo(log.newestSegment());
           if (log.isFull()) {

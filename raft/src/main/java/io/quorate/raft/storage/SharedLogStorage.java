@@ -302,9 +302,7 @@ public final class SharedLogStorage implements LogStorage {
     WriteBatchEncoder batch = new WriteBatchEncoder(256);
     bounds.put(batch, database, group);
     configurations.deleteBefore(batch, firstIndexKept);
-    // If the log continues after a gap, its next entries depend on the new bounds.
-    boolean replayable = boundsSynced && firstIndexKept <= last;
-    if (!(replayable ? trySaveReplayable(batch) : database.logWriter().tryAppend(batch))) {
+    if (!trySaveTruncation(batch, firstIndexKept)) {
       return false;
     }
     configurations.deletedBefore(firstIndexKept);
@@ -317,7 +315,15 @@ public final class SharedLogStorage implements LogStorage {
     return true;
   }
 
-  private boolean trySaveReplayable(WriteBatchEncoder batch) {
+  private boolean trySaveTruncation(WriteBatchEncoder batch, long firstIndexKept) {
+    if (!bounded) {
+      // The replica has applied no entry, and its first snapshot is durable.
+      return database.logWriter().tryAppendIndependent(batch);
+    }
+    if (!boundsSynced || firstIndexKept > last) {
+      // If the log continues after a gap, its next entries depend on the new bounds.
+      return database.tryAppendAfterFlush(batch);
+    }
     try {
       database.saveReplayable(batch);
       return true;

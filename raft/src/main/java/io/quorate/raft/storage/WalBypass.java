@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.concurrent.TokenBucket;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -17,9 +18,14 @@ import org.rocksdb.WriteOptions;
  *
  * <p>Such writes become durable with the next flush, which is atomic over all families. A logged
  * write can become durable before them. If it may depend on them, its writer must call
- * {@link #suspend} first.
+ * {@link #suspend} or {@link #flushUnlogged} first.
  */
 final class WalBypass implements AutoCloseable {
+  /** Rate of {@link #flushUnlogged}. More flushes would write many small files. */
+  private static final double FLUSHES_PER_SECOND = 0.5;
+
+  private static final int FLUSH_BURST = 4;
+
   private final RocksDB db;
   private final ColumnFamilies families;
   private final long afterBytes;
@@ -38,7 +44,11 @@ final class WalBypass implements AutoCloseable {
   private final AtomicLong bytesSinceSuspension = new AtomicLong();
   private final AtomicLong unloggedBytes = new AtomicLong();
   private final AtomicLong suspensions = new AtomicLong();
+  private final TokenBucket flushes = new TokenBucket(FLUSHES_PER_SECOND, FLUSH_BURST);
   private volatile boolean active;
+
+  /** Set before the first disposable write. These writes take sequence numbers at any time. */
+  private volatile boolean hasDisposableWrites;
 
   /**
    * Creates a suspended bypass.
@@ -84,7 +94,33 @@ final class WalBypass implements AutoCloseable {
   }
 
   /**
-   * Makes all earlier unlogged writes durable, and has the next writes logged, so that a series of
+   * Writes a batch without the log, also during a suspension. No other write may depend on it
+   * before a {@link #flush}.
+   */
+  void writeDisposable(WriteBatch batch) throws RocksDBException {
+    hasDisposableWrites = true;
+    db.write(unlogged, batch);
+    unloggedBytes.addAndGet(batch.getDataSize());
+  }
+
+  /**
+   * Makes all earlier replayable writes durable with one flush, while later ones continue to bypass
+   * the log. Suspends the bypass instead if it is called often. Blocks on disk I/O.
+   */
+  void flushUnlogged() throws RocksDBException {
+    if (active) {
+      long now = System.nanoTime();
+      if (flushes.available(now) >= 1) {
+        flushes.take(1, now);
+        flush();
+      } else {
+        suspend();
+      }
+    }
+  }
+
+  /**
+   * Makes all earlier replayable writes durable, and has the next writes logged, so that a series of
    * calls flushes only once. Blocks on disk I/O if the bypass is active.
    */
   void suspend() throws RocksDBException {
@@ -133,9 +169,9 @@ final class WalBypass implements AutoCloseable {
 
   /** Returns a sequence number that a restart reaches if the log is synced after this call. */
   long recoverableSequence() {
-    // In this order: the bypass is active before its first write takes a number.
+    // In this order: each flag is set before its first write takes a number.
     long latest = db.getLatestSequenceNumber();
-    return active ? loggedSequence.get() : latest;
+    return active || hasDisposableWrites ? loggedSequence.get() : latest;
   }
 
   /** Returns the size of all unlogged writes since the start. */

@@ -74,6 +74,23 @@ class SegmentedLogTest {
     }
   }
 
+  @Test
+  void logWithoutPreallocationWritesNoZerosAheadAndOpensWhole() throws IOException {
+    Path path = directory.resolve("unextended");
+    try (SegmentedLog log = open(path, 0)) {
+      log.setPreallocating(false);
+      GroupEntries entries = log.use(GROUP);
+      for (long index = 1; index <= ENTRIES; index++) {
+        append(log, entries, index, index);
+      }
+      assertThat(log.diskBytes()).isLessThanOrEqualTo(log.segments() * (8L << 10));
+      assertWhole(log);
+    }
+    try (SegmentedLog log = open(path, 0)) {
+      assertWhole(log);
+    }
+  }
+
   private static void assertWhole(SegmentedLog log) throws IOException {
     GroupEntries entries = log.use(GROUP);
     assertThat(entries.firstIndex()).isEqualTo(1);

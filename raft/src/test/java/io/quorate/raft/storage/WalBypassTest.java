@@ -86,6 +86,55 @@ class WalBypassTest {
   }
 
   @Test
+  void flushBeforeALoggedWriteLetsLaterWritesBypassTheLog() throws Exception {
+    database.flushReplayable();
+    apply(1);
+    group.vote();
+
+    assertThat(database.bypass().suspensions()).isZero();
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(10));
+  }
+
+  @Test
+  void seriesOfFlushesSuspends() {
+    for (int i = 0; i < 100 && database.bypass().suspensions() == 0; i++) {
+      database.flushReplayable();
+    }
+
+    assertThat(database.bypass().suspensions()).isEqualTo(1);
+  }
+
+  @Test
+  void firstSnapshotOfAReplicaNeitherFlushesNorSuspends() throws Exception {
+    SharedLogStorage log = LogFixture.log(database, 2);
+
+    assertThat(log.truncatePrefix(50)).isTrue();
+    assertThat(log.appendEntry(LogFixture.data(50, 1))).isTrue();
+
+    assertThat(database.bypass().suspensions()).isZero();
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(2));
+  }
+
+  @Test
+  void lostDisposableWriteIsNoLossOfSyncedRecords() throws Exception {
+    database.sync();
+    byte[] key = {'x'};
+    try (WriteBatch batch = new WriteBatch()) {
+      batch.put(database.family(ReplayedGroup.DATA), key, new byte[100]);
+      database.writeDisposable(batch);
+    }
+    database.sync();
+
+    assertThat(database.bypass().suspensions()).isEqualTo(1);
+    Path image = directory.resolve("image");
+    LogFixture.copy(database, image);
+    try (RaftDatabase restarted = ReplayedGroup.openDatabase(image, 0)) {
+      assertThat(restarted.get(restarted.family(ReplayedGroup.DATA), key)).isEmpty();
+      assertThat(new ReplayedGroup(restarted, 1).applied()).isEqualTo(10);
+    }
+  }
+
+  @Test
   void truncatedEntriesStayUntilTheirDataAreFlushed() throws Exception {
     group.truncate();
     group.vote();

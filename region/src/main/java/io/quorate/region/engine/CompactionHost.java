@@ -12,6 +12,7 @@ import io.quorate.region.serve.SpaceGate;
 import io.quorate.region.storage.RangeCompactor;
 import io.quorate.region.storage.SharedStore;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +49,11 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   CompactionHost(SharedStore store, RaftDatabase database, SpaceGate space) {
     this.database = database;
     this.space = space;
-    this.compactor = new RangeCompactor(store, space::shortage);
+    this.compactor = new RangeCompactor(
+        store,
+        space::shortage,
+        () ->
+            database.isDiskSaturated() ? OptionalLong.of(space.available()) : OptionalLong.empty());
     this.thread = new TaskScheduler("region-compaction");
   }
 

@@ -30,7 +30,10 @@ record ReplicaDeletion(SharedStore store, RaftDatabase database, RaftHost raft) 
           .ifPresent(half -> new SnapshotInstaller(store, database).wipe(batch, region, half));
       store.destroy(batch, region, range, tombstone);
       raft.delete(batch, new GroupId(region.value()));
-      database.write(batch);
+      // The batch deletes some records one by one. A crash must not bring back others that
+      // replayable writes have deleted.
+      database.flushReplayable();
+      database.writeIndependent(batch);
     }
   }
 

@@ -260,9 +260,13 @@ public final class ReplicaLifecycle
           // Created by a split, and about to start.
           return;
         }
-        store.note(region, replica, ReplicaRecord.State.EMPTY);
+        try (WriteBatch batch = new WriteBatch()) {
+          store.record(batch, region, replica, ReplicaRecord.State.EMPTY);
+          // Independent: only logged writes create and delete replicas.
+          database.writeIndependent(batch);
+        }
       }
-      database.sync();
+      database.syncWal();
       begin(region, replica, Optional.empty());
       LOG.info(
           "empty replica created, waiting for a snapshot: region={} replica={}", region, replica);
@@ -473,7 +477,7 @@ public final class ReplicaLifecycle
       // The range belongs to another region now, whose data must not be deleted.
       deletion.deleteLog(region);
     }
-    database.sync();
+    database.syncWal();
     range.ifPresent(store::forget);
     corruptReplicas.forget(region);
     LOG.info("replica destroyed: region={} replica={}", region, machine.self().replica());

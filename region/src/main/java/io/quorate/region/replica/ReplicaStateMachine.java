@@ -16,7 +16,6 @@ import io.quorate.region.command.MergeState;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
-import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.region.storage.SharedStore;
 import io.quorate.region.storage.SnapshotInstaller;
 import java.io.IOException;
@@ -147,10 +146,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
     if (leaves) {
       // Write this before the descriptor changes. After a crash in between, the replica would look
       // like one that is yet to be added.
-      machine
-          .store()
-          .whileAlive(
-              () -> shared.store().note(region, self.replica(), ReplicaRecord.State.REMOVED));
+      machine.store().whileAlive(() -> shared.store().recordRemoval(region, self.replica()));
     }
     write.accept(machine);
     if (leaves) {

@@ -42,6 +42,11 @@ public final class SpaceGate {
     available = bytes;
   }
 
+  /** Returns the free bytes of this store. */
+  public long available() {
+    return available.getAsLong();
+  }
+
   /** Returns the free bytes of this store if it is out of space. */
   public OptionalLong shortage() {
     return self ? OptionalLong.of(available.getAsLong()) : OptionalLong.empty();

@@ -32,6 +32,9 @@ public final class RangeCompactor {
    */
   private static final int DEFERRALS_MAX = 30;
 
+  /** The same number while optional writes are deferred. */
+  private static final int DEFERRALS_MAX_IF_SATURATED = 6 * DEFERRALS_MAX;
+
   /**
    * With more removed versions than this for each removed head, the garbage is that of overwrites.
    */
@@ -42,6 +45,7 @@ public final class RangeCompactor {
 
   private final SharedStore store;
   private final Supplier<OptionalLong> shortage;
+  private final Supplier<OptionalLong> saturation;
   private final Set<CompactRangeOptions> running = ConcurrentHashMap.newKeySet();
   private volatile boolean stopped;
 
@@ -59,8 +63,32 @@ public final class RangeCompactor {
 
   /** @param shortage returns the free bytes of the disk while it is below its reserve */
   public RangeCompactor(SharedStore store, Supplier<OptionalLong> shortage) {
+    this(store, shortage, OptionalLong::empty);
+  }
+
+  /**
+   * @param shortage returns the free bytes of the disk while it is below its reserve
+   * @param saturation returns the free bytes of the disk while it is saturated
+   */
+  public RangeCompactor(
+      SharedStore store, Supplier<OptionalLong> shortage, Supplier<OptionalLong> saturation) {
     this.store = store;
     this.shortage = shortage;
+    this.saturation = saturation;
+  }
+
+  /**
+   * Returns whether writes that only free space should wait: the disk is saturated, and has space
+   * for all data files a second time.
+   */
+  private boolean defersOptionalWrites() {
+    OptionalLong free = saturation.get();
+    if (free.isEmpty() || shortage.get().isPresent()) {
+      return false;
+    }
+    StoreDatabase database = store.database();
+    return free.getAsLong()
+        > fileBytes() + (database.hasVersionsInPlace() ? database.blobs().fileBytes() : 0);
   }
 
   /**
@@ -118,13 +146,14 @@ public final class RangeCompactor {
    *
    * <p>Does nothing for some time while RocksDB is writing files. Every flushed file overlaps the
    * range, so that the compaction would rewrite a whole level, and RocksDB's next one removes the
-   * data anyway.
+   * data anyway. It waits longer on a saturated disk with plenty of space.
    */
   public void compactUnowned() {
     boolean writing =
         store.database().property(StoreDatabase.DATA, "rocksdb.num-running-compactions") > 0
             || (lastFileBytes >= 0 && lastFileBytes != fileBytes());
-    if (writing && deferrals < DEFERRALS_MAX) {
+    if ((writing && deferrals < DEFERRALS_MAX)
+        || (defersOptionalWrites() && deferrals < DEFERRALS_MAX_IF_SATURATED)) {
       deferrals++;
     } else {
       deferrals = 0;
@@ -142,7 +171,7 @@ public final class RangeCompactor {
   /** Starts or stops the rewriting of blob files, see {@link BlobFiles#limitGarbage}. */
   public void limitBlobGarbage() {
     if (store.database().hasVersionsInPlace()) {
-      store.database().blobs().limitGarbage(shortage.get());
+      store.database().blobs().limitGarbage(shortage.get(), defersOptionalWrites());
     }
   }
 

@@ -97,7 +97,7 @@ public final class RegionChanges {
           .database()
           .putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
       store.database().putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
-      store.database().write(batch);
+      store.database().writeReplayable(batch);
     }
     region.moveTo(new RegionStore.State(
         next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));

@@ -262,9 +262,21 @@ public final class SharedStore implements AutoCloseable {
   /** Records the state of a replica, without a sync. */
   public void note(RegionId region, long replica, ReplicaRecord.State recorded) {
     try (WriteBatch batch = new WriteBatch()) {
-      database.putMeta(
-          batch, RegionMeta.REPLICA, region, ReplicaRecord.of(replica, recorded).encode());
+      record(batch, region, replica, recorded);
       database.write(batch);
+    }
+  }
+
+  /** Adds the state of a replica to the caller's batch. */
+  public void record(WriteBatch batch, RegionId region, long replica, ReplicaRecord.State state) {
+    database.putMeta(batch, RegionMeta.REPLICA, region, ReplicaRecord.of(replica, state).encode());
+  }
+
+  /** Records that a replica applies its own removal. A replay of its log records it again. */
+  public void recordRemoval(RegionId region, long replica) {
+    try (WriteBatch batch = new WriteBatch()) {
+      record(batch, region, replica, ReplicaRecord.State.REMOVED);
+      database.writeReplayable(batch);
     }
   }
 

@@ -108,8 +108,7 @@ public final class SnapshotInstaller {
     SnapshotDescription described = SnapshotDescription.decode(description);
     RegionDescriptor descriptor = described.descriptor();
     RegionId region = descriptor.id();
-    Place place = new Place(region, replica, new ArrayList<>(List.of(descriptor.range())));
-    old.ifPresent(place.ranges::add);
+    Place place = new Place(descriptor, replica, old);
     if (described.withHeads()) {
       // The sender has learned of the feature level before this store.
       store.useVersionsInPlace(database);
@@ -131,13 +130,19 @@ public final class SnapshotInstaller {
   private static final class Place {
     private final RegionId region;
     private final long replica;
-    private final List<KeyRange> ranges;
+    private final List<KeyRange> ranges = new ArrayList<>();
     private final List<RegionStore> ended = new ArrayList<>();
 
-    Place(RegionId region, long replica, List<KeyRange> own) {
-      this.region = region;
+    Place(RegionDescriptor incoming, long replica, Optional<KeyRange> old) {
+      this.region = incoming.id();
       this.replica = replica;
-      this.ranges = own;
+      ranges.add(incoming.range());
+      old.ifPresent(ranges::add);
+    }
+
+    /** Returns whether a replica on this store loses its data. */
+    boolean hasData() {
+      return ranges.size() > 1;
     }
 
     /**
@@ -205,10 +210,14 @@ public final class SnapshotInstaller {
         ReplicaRecord marker =
             new ReplicaRecord(place.replica, ReplicaRecord.State.INSTALLING, place.ranges);
         store.database().putMeta(batch, RegionMeta.REPLICA, place.region, marker.encode());
-        store.database().write(batch);
+        if (place.hasData()) {
+          // The deletion of leases depends on what was applied.
+          database.flushReplayable();
+        }
+        database.writeIndependent(batch);
       }
     }
-    database.sync();
+    database.syncWal();
     after.accept(Step.MARKED);
   }
 
@@ -218,7 +227,7 @@ public final class SnapshotInstaller {
           store.database(), batch, one.descriptor().id(), one.descriptor().range()));
       place.ranges.forEach(
           range -> RegionColumnRanges.delete(store.database(), batch, place.region, range));
-      store.database().write(batch);
+      database.writeIndependent(batch);
     }
     after.accept(Step.DELETED);
   }
@@ -272,9 +281,9 @@ public final class SnapshotInstaller {
               region,
               ReplicaRecord.of(replica, ReplicaRecord.State.HELD).encode());
       raftState.accept(batch);
-      store.database().write(batch);
+      database.writeIndependent(batch);
     }
-    database.sync();
+    database.syncWal();
     after.accept(Step.DONE);
   }
 

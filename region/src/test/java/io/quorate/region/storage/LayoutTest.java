@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
@@ -183,6 +185,47 @@ class LayoutTest {
 
     await().atMost(Duration.ofMinutes(1)).until(() -> blobFileBytes() < 30 * LONG);
     assertThat(region.newest(put(10, 0).key()).value()).isEqualTo(put(10, LONG).value());
+  }
+
+  @Test
+  void saturatedDiskCollectsBlobsLaterUnlessItsSpaceIsScarce() throws RocksDBException {
+    writeBlobFile(0, 20);
+    evaluate(IntStream.range(0, 11), 0).commit();
+    collectAndCompact();
+
+    onSaturatedDisk(1L << 30).limitBlobGarbage();
+    assertThat(collectsBlobs()).isFalse();
+
+    onSaturatedDisk(LONG).limitBlobGarbage();
+    assertThat(collectsBlobs()).isTrue();
+  }
+
+  @Test
+  void saturatedDiskKeepsTheFilesOfARemovedReplicaForALimitedTime() {
+    writeBlobFile(0, 20);
+    try (WriteBatch batch = new WriteBatch()) {
+      store
+          .store()
+          .destroy(batch, ID, Optional.of(region.descriptor().range()), new Tombstone(1, 1));
+      store.database().write(batch);
+    }
+    RangeCompactor compactor = onSaturatedDisk(1L << 30);
+
+    compactor.compactUnowned();
+    assertThat(blobFileBytes()).isPositive();
+
+    IntStream.range(0, 180).forEach(search -> compactor.compactUnowned());
+    assertThat(blobFileBytes()).isZero();
+  }
+
+  private RangeCompactor onSaturatedDisk(long freeBytes) {
+    return new RangeCompactor(store.store(), OptionalLong::empty, () -> OptionalLong.of(freeBytes));
+  }
+
+  private boolean collectsBlobs() throws RocksDBException {
+    try (ColumnFamilyOptions options = store.families().data().getDescriptor().getOptions()) {
+      return options.enableBlobGarbageCollection();
+    }
   }
 
   @Test

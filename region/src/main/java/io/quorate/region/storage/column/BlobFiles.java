@@ -30,6 +30,9 @@ public final class BlobFiles {
    */
   private static final double MAX_GARBAGE = 0.4;
 
+  /** The same share while optional writes are deferred. */
+  private static final double MAX_GARBAGE_IF_DEFERRED = 0.7;
+
   /** The same share on a full disk. */
   private static final double MAX_GARBAGE_IF_SHORT = 0.02;
 
@@ -101,13 +104,15 @@ public final class BlobFiles {
    * regularly.
    *
    * @param shortage the free bytes of a disk that is below its reserve
+   * @param deferred whether more garbage is tolerated, to save writes
    */
-  public synchronized void limitGarbage(OptionalLong shortage) {
+  public synchronized void limitGarbage(OptionalLong shortage, boolean deferred) {
     double share = shareToRewrite(
         fileBytes(),
         database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-garbage-size"),
         database.property(StoreDatabase.DATA, "rocksdb.num-blob-files"),
-        shortage);
+        shortage,
+        deferred);
     if (share != collecting) {
       set(MutableColumnFamilyOptions.builder()
           .setEnableBlobGarbageCollection(share > 0)
@@ -121,9 +126,11 @@ public final class BlobFiles {
    * On a full disk, the files of one compaction take at most half of the free space, or it is a
    * single file that fits.
    */
-  static double shareToRewrite(long bytes, long garbage, long files, OptionalLong shortage) {
+  static double shareToRewrite(
+      long bytes, long garbage, long files, OptionalLong shortage, boolean deferred) {
+    double tolerated = deferred ? MAX_GARBAGE_IF_DEFERRED : MAX_GARBAGE;
     if (files == 0
-        || garbage <= bytes * (shortage.isPresent() ? MAX_GARBAGE_IF_SHORT : MAX_GARBAGE)) {
+        || garbage <= bytes * (shortage.isPresent() ? MAX_GARBAGE_IF_SHORT : tolerated)) {
       return 0;
     }
     if (shortage.isEmpty()) {
