@@ -32,6 +32,11 @@ public final class BackgroundPacer {
     this.stepBegan = clock.getAsLong();
   }
 
+  /** Begins a new step after a wait, which must not count as work. */
+  public void beginStep() {
+    stepBegan = clock.getAsLong();
+  }
+
   /** Called after each small unit of work. */
   public void pauseIfDue() {
     long now = clock.getAsLong();

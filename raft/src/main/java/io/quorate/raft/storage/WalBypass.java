@@ -120,8 +120,8 @@ final class WalBypass implements AutoCloseable {
   }
 
   /**
-   * Makes all earlier replayable writes durable, and has the next writes logged, so that a series of
-   * calls flushes only once. Blocks on disk I/O if the bypass is active.
+   * Makes all earlier replayable writes durable, and has the next writes logged, so that a series
+   * of calls flushes only once. Blocks on disk I/O if the bypass is active.
    */
   void suspend() throws RocksDBException {
     suspending.lock();

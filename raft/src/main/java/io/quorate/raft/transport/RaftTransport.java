@@ -183,6 +183,7 @@ public final class RaftTransport implements AutoCloseable {
         .setEnvelope(Handshake.to(store, addresses.incarnation(store), self).getEnvelope())
         .setGroupId(group)
         .setNumber(number)
+        .setAcceptsChunks(true)
         .build();
     fetching.run(channels.open(address), wanted, timeoutMillis, sink);
   }

@@ -322,13 +322,15 @@ public final class ReplicaLifecycle
   @Override
   public void failed(ReplicaStateMachine machine) {
     whileHere(machine, failed -> {
-      Optional<ReplicaRecord> half = store
-          .replica(machine.region())
-          .filter(record -> record.state() == ReplicaRecord.State.INSTALLING);
-      if ((half.isPresent() || machine.installFailed()) && mayRestart(machine)) {
-        restart(failed, half);
+      if ((installMarker(machine.region()).isPresent() || machine.installFailed())
+          && mayRestart(machine)) {
+        restart(failed);
       }
     });
+  }
+
+  private Optional<ReplicaRecord> installMarker(RegionId region) {
+    return store.replica(region).filter(record -> record.state() == ReplicaRecord.State.INSTALLING);
   }
 
   private boolean mayRestart(ReplicaStateMachine machine) {
@@ -343,16 +345,14 @@ public final class ReplicaLifecycle
     return may;
   }
 
-  /**
-   * Starts the replica again.
-   *
-   * @param half record of an incomplete installation; empty if the installation failed before it
-   *     changed anything, so that the replica is intact
-   */
-  private void restart(Running failed, Optional<ReplicaRecord> half) {
+  /** Starts the replica again. It is intact if its installation has left no marker. */
+  private void restart(Running failed) {
     RegionId region = failed.machine().region();
     long replica = failed.machine().self().replica();
     stop(region);
+    // Read only now: the stop cancels a download, which then removes its marker and frees its
+    // range.
+    Optional<ReplicaRecord> half = installMarker(region);
     if (half.isPresent()) {
       try (WriteBatch batch = new WriteBatch()) {
         ReplicaRecovery.wipe(batch, install, raft, region, half.get());
@@ -489,6 +489,7 @@ public final class ReplicaLifecycle
    */
   private void stop(RegionId region) {
     raft.stop(new GroupId(region.value()));
+    machine(region).ifPresent(ReplicaStateMachine::stopDownload);
     engine.drop(region);
     running.remove(region);
     claims.release(region);

@@ -10,10 +10,12 @@ import io.quorate.raft.LogEntry;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.host.BatchingStateMachine;
-import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.raft.host.snapshot.ChunkedSnapshots;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.serve.RegionStateMachine;
+import io.quorate.region.storage.DirectInstall;
+import io.quorate.region.storage.IncomingSnapshot;
 import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStore;
@@ -35,7 +37,7 @@ import org.rocksdb.WriteBatch;
  * for a snapshot while the replica is empty. Runs on the log's apply thread, except for the methods
  * about snapshots.
  */
-final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, RangeSnapshots {
+final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, ChunkedSnapshots {
   /**
    * Callbacks, called on the apply thread; {@link #damaged} also on reader threads. Must be short.
    */
@@ -70,6 +72,9 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
   private final ReplicaId self;
   private volatile @Nullable RegionStateMachine inner;
   private volatile boolean installFailed;
+
+  /** The last installation that began with its download. It may have ended. */
+  private volatile @Nullable DirectInstall direct;
 
   ReplicaStateMachine(Shared shared, RegionId region, ReplicaId self, Optional<RegionStore> whole) {
     this.shared = shared;
@@ -239,6 +244,8 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
    */
   @Override
   public Optional<String> refusal(byte[] description) {
+    // jraft may drop a complete download without a call.
+    discardDownload();
     RegionDescriptor incoming = SnapshotInstaller.descriptor(description);
     if (!incoming.id().equals(region)) {
       return Optional.of("region " + region + " received a snapshot of " + incoming);
@@ -251,29 +258,73 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
 
   @Override
   public void abandon() {
+    discardDownload();
     shared.claims().release(region);
+  }
+
+  private void discardDownload() {
+    Optional.ofNullable(direct).ifPresent(DirectInstall::discard);
+  }
+
+  /** Called when the log has stopped. No download of this replica writes afterwards. */
+  void stopDownload() {
+    Optional.ofNullable(direct).ifPresent(DirectInstall::stop);
+  }
+
+  /**
+   * Data that the snapshot replaces must stay valid until the download is complete: the sender may
+   * fail. So only a download into an unused range writes to the database.
+   */
+  @Override
+  public Receiver receive(Path files, byte[] description) {
+    if (inner != null || !ended(description).isEmpty()) {
+      return new IncomingSnapshot(
+          files,
+          description,
+          Optional.empty(),
+          (index, term, raftState) -> install(files, index, term, description, raftState));
+    }
+    DirectInstall begun = shared.install().begin(self.replica(), description);
+    direct = begun;
+    return new IncomingSnapshot(
+        files,
+        description,
+        Optional.of(begun),
+        (index, term, raftState) ->
+            runInstall(() -> fill(() -> begun.complete(files, index, term, raftState))));
   }
 
   @Override
   public void install(
       Path files, long index, long term, byte[] description, Consumer<WriteBatch> raftState)
       throws IOException {
+    RegionStateMachine machine = inner;
+    runInstall(() -> {
+      if (machine == null) {
+        fill(() -> install(files, Optional.empty(), index, term, description, raftState));
+      } else {
+        KeyRange old = machine.descriptor().range();
+        machine
+            .store()
+            .replace(() -> install(files, Optional.of(old), index, term, description, raftState));
+        machine.replaced();
+      }
+    });
+  }
+
+  private void runInstall(RegionStore.Install steps) throws IOException {
     // Cleared at the end. After a failure the log stops, and the flag shows the cause.
     installFailed = true;
-    RegionStateMachine machine = inner;
-    if (machine == null) {
-      install(files, Optional.empty(), index, term, description, raftState);
-      inner = machine(shared.store().open(region));
-      shared.lifecycleListener().filled(this);
-    } else {
-      KeyRange old = machine.descriptor().range();
-      machine
-          .store()
-          .replace(() -> install(files, Optional.of(old), index, term, description, raftState));
-      machine.replaced();
-    }
+    steps.run();
     shared.claims().release(region);
     installFailed = false;
+  }
+
+  /** Installs the first data of an empty replica. */
+  private void fill(RegionStore.Install write) throws IOException {
+    write.run();
+    inner = machine(shared.store().open(region));
+    shared.lifecycleListener().filled(this);
   }
 
   /**

@@ -113,7 +113,7 @@ final class Ingestion {
 
   private static void write(String family, List<Mutation> sorted, RecordWriter writer, Path path)
       throws RocksDBException {
-    try (BloomFilter bloom = new BloomFilter(RangeSnapshot.BLOOM_BITS, false);
+    try (BloomFilter bloom = new BloomFilter(StoreFamilies.BLOOM_BITS, false);
         EnvOptions env = new EnvOptions();
         Options options = StoreFamilies.fileOptions(family, bloom);
         SstFileWriter file = new SstFileWriter(env, options)) {

@@ -6,34 +6,28 @@ import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.host.RangeSnapshots;
-import io.quorate.region.storage.column.LeaseColumnFamily;
-import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.raft.host.snapshot.ChunkedSnapshots;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.storage.format.SnapshotChunk;
 import io.quorate.region.storage.format.SnapshotDescription;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.EnvOptions;
-import org.rocksdb.Options;
+import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
-import org.rocksdb.SstFileWriter;
 
 /**
  * The complete state of one region at one moment. A RocksDB snapshot preserves it until it is
- * written to files. May be created on any thread; not thread-safe afterwards.
+ * closed. May be created on any thread; not thread-safe afterwards.
  */
-public final class RangeSnapshot implements RangeSnapshots.Pinned {
-  static final int BLOOM_BITS = 10;
-  private static final long FILE_BYTES = 64L << 20;
+public final class RangeSnapshot implements RangeSnapshots.Pinned, ChunkedSnapshots.Chunked {
+  private static final int CHUNK_BYTES = 1 << 20;
 
   private final SharedStore store;
   private final RocksDB db;
@@ -65,7 +59,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
     return of(store, region, new BackgroundBudget());
   }
 
-  /** Same, for a snapshot whose files are written within the budget. */
+  /** Same, for a snapshot that is read within the budget. */
   public static RangeSnapshot of(SharedStore store, RegionId region, BackgroundBudget budget) {
     Snapshot snapshot = store.database().db().getSnapshot();
     // Use total order, since the region spans many filter prefixes. The data is read only once, so
@@ -125,116 +119,43 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
     return description.encode();
   }
 
-  /**
-   * Writes files named {@code family-number.sst}, in key order within each column family. Empty
-   * column families have no file.
-   */
+  @Override
+  public ChunkedSnapshots.Source chunks() {
+    return chunks(CHUNK_BYTES);
+  }
+
+  ChunkedSnapshots.Source chunks(int chunkBytes) {
+    BackgroundPacer pacer = new BackgroundPacer(budget);
+    SnapshotScan scan = scan(chunkBytes, pacer);
+    return () -> {
+      // The wait for the receiver was no work.
+      pacer.beginStep();
+      return scan.next().map(SnapshotChunk::encode);
+    };
+  }
+
+  /** Writes the files for a receiver that knows no chunks, see {@link SnapshotFileWriter}. */
   @Override
   public void write(Path directory) throws Exception {
-    List<RegionColumnRanges.FamilySlice> slices =
-        new ArrayList<>(RegionColumnRanges.of(descriptor.id(), descriptor.range()));
-    if (description.withHeads()) {
-      slices.addAll(RegionColumnRanges.optional(store.database(), descriptor.range()));
-    }
-    try (BloomFilter bloom = new BloomFilter(BLOOM_BITS, false);
-        EnvOptions env = new EnvOptions()) {
-      for (RegionColumnRanges.FamilySlice slice : slices) {
-        try (Options options = StoreFamilies.fileOptions(slice.family(), bloom)) {
-          write(directory, slice, env, options);
+    SnapshotScan scan = scan(CHUNK_BYTES, new BackgroundPacer(budget));
+    try (SnapshotFileWriter files = new SnapshotFileWriter(directory)) {
+      for (Optional<SnapshotChunk> chunk = scan.next(); chunk.isPresent(); chunk = scan.next()) {
+        for (SnapshotChunk.Entry entry : chunk.get().entries()) {
+          files.put(chunk.get().family(), entry);
         }
       }
-      try (Options options = StoreFamilies.fileOptions(StoreDatabase.LEASE, bloom)) {
-        writeLeases(directory, env, options);
-      }
-    } catch (RocksDBException e) {
-      throw store.database().readFailed("writing a snapshot of region " + descriptor.id(), e);
-    }
-  }
-
-  private void write(
-      Path directory, RegionColumnRanges.FamilySlice slice, EnvOptions env, Options options)
-      throws RocksDBException {
-    try (org.rocksdb.Slice upper = new org.rocksdb.Slice(slice.upper().unsafeArray());
-        ReadOptions bounded = new ReadOptions(asOf).setIterateUpperBound(upper);
-        RocksIterator entry = db.newIterator(store.database().family(slice.family()), bounded)) {
-      BackgroundPacer pacer = new BackgroundPacer(budget);
-      entry.seek(slice.lower().unsafeArray());
-      for (int number = 1; entry.isValid(); number++) {
-        String name = String.format("%s-%04d.sst", slice.family(), number);
-        try (SstFileWriter file = new SstFileWriter(env, options)) {
-          file.open(directory.resolve(name).toString());
-          long bytes = 0;
-          while (entry.isValid() && bytes < FILE_BYTES) {
-            byte[] key = entry.key();
-            byte[] value = entry.value();
-            file.put(key, value);
-            bytes += key.length + value.length;
-            entry.next();
-            pacer.pauseIfDue();
-          }
-          file.finish();
-        }
-      }
-      entry.status();
-    }
-  }
-
-  private void writeLeases(Path directory, EnvOptions env, Options options)
-      throws RocksDBException {
-    try (LeaseFiles files = new LeaseFiles(directory, env, options)) {
-      LeaseColumnFamily.copy(store.database(), asOf, descriptor.id(), descriptor.range(), files);
       files.finish();
     }
   }
 
-  /** Files of the column family {@code lease}. A new file is started when the last one is full. */
-  private static final class LeaseFiles implements LeaseColumnFamily.Sink, AutoCloseable {
-    private final Path directory;
-    private final EnvOptions env;
-    private final Options options;
-    private @Nullable SstFileWriter file;
-    private int number;
-    private long bytes;
-
-    LeaseFiles(Path directory, EnvOptions env, Options options) {
-      this.directory = directory;
-      this.env = env;
-      this.options = options;
-    }
-
-    @Override
-    public void put(byte[] key, byte[] value) throws RocksDBException {
-      SstFileWriter open = file;
-      if (open == null) {
-        open = new SstFileWriter(env, options);
-        file = open;
-        String name = String.format("%s-%04d.sst", StoreDatabase.LEASE, ++number);
-        open.open(directory.resolve(name).toString());
-      }
-      open.put(key, value);
-      bytes += key.length + value.length;
-      if (bytes >= FILE_BYTES) {
-        finish();
-      }
-    }
-
-    void finish() throws RocksDBException {
-      SstFileWriter open = file;
-      if (open != null) {
-        open.finish();
-        close();
-      }
-    }
-
-    @Override
-    public void close() {
-      SstFileWriter open = file;
-      if (open != null) {
-        open.close();
-        file = null;
-        bytes = 0;
-      }
-    }
+  private SnapshotScan scan(int chunkBytes, BackgroundPacer pacer) {
+    return new SnapshotScan(
+        store.database(),
+        asOf,
+        descriptor,
+        SnapshotScan.slices(descriptor, description.withHeads()),
+        chunkBytes,
+        pacer::pauseIfDue);
   }
 
   @Override

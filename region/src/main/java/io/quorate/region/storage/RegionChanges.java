@@ -97,7 +97,12 @@ public final class RegionChanges {
           .database()
           .putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
       store.database().putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
-      store.database().writeReplayable(batch);
+      if (next.epoch().version() == before.descriptor().epoch().version()) {
+        store.database().writeReplayable(batch);
+      } else {
+        // Like a split or merge. Independent writes may rely on the versions of regions.
+        store.database().write(batch);
+      }
     }
     region.moveTo(new RegionStore.State(
         next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));

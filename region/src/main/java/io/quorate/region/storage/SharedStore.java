@@ -269,7 +269,8 @@ public final class SharedStore implements AutoCloseable {
 
   /** Adds the state of a replica to the caller's batch. */
   public void record(WriteBatch batch, RegionId region, long replica, ReplicaRecord.State state) {
-    database.putMeta(batch, RegionMeta.REPLICA, region, ReplicaRecord.of(replica, state).encode());
+    database.putMeta(
+        batch, RegionMeta.REPLICA, region, ReplicaRecord.of(replica, state).encode());
   }
 
   /** Records that a replica applies its own removal. A replay of its log records it again. */

@@ -8,6 +8,7 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.RegionColumnRanges.FamilySlice;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.storage.format.SnapshotDescription;
@@ -21,14 +22,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Replaces the whole state of one replica with the files of a snapshot. This needs several writes.
- * So a synced marker is written first, and removed by the last write. If the store finds the marker
- * at its start, {@link #wipe} turns the remains into an empty replica. Owned by the store's engine.
- * Calls for one region must not overlap.
+ * Replaces the whole state of one replica with a snapshot. This needs several writes. So a synced
+ * marker is written first, and removed by the last write. If the store finds the marker at its
+ * start, {@link #wipe} turns the remains into an empty replica. Owned by the store's engine. Calls
+ * for one region must not overlap.
  */
 public final class SnapshotInstaller {
   /** Steps of an installation, reported after each one. */
@@ -105,25 +107,74 @@ public final class SnapshotInstaller {
       List<RegionStore> ended,
       Consumer<WriteBatch> raftState)
       throws IOException {
-    SnapshotDescription described = SnapshotDescription.decode(description);
+    SnapshotDescription described = accept(description);
+    Place place = new Place(described.descriptor(), replica, old);
+    take(place, ended);
+    delete(place);
+    place.ended.forEach(one -> store.forget(one.descriptor().range()));
+    complete(files, described, replica, index, term, raftState);
+  }
+
+  /**
+   * Begins to install a snapshot whose records are yet to be downloaded. Its range must be claimed.
+   *
+   * @throws IllegalStateException if the replica is not empty, or the range overlaps another
+   *     region; nothing is changed then
+   */
+  public DirectInstall begin(long replica, byte[] description) {
+    SnapshotDescription described = accept(description);
     RegionDescriptor descriptor = described.descriptor();
-    RegionId region = descriptor.id();
-    Place place = new Place(descriptor, replica, old);
+    ReplicaRecord empty = ReplicaRecord.of(replica, ReplicaRecord.State.EMPTY);
+    if (!store.replica(descriptor.id()).equals(Optional.of(empty))) {
+      throw new IllegalStateException(
+          "region " + descriptor.id() + " has no empty replica " + replica + " on this store");
+    }
+    // A deletion of nothing would make RocksDB put the files into its first level.
+    boolean hasRecords = hasRecords(descriptor);
+    Place place = new Place(descriptor, replica, Optional.empty());
+    mark(place);
+    if (hasRecords) {
+      delete(place);
+    }
+    return new DirectInstall(store, database, this, described, replica);
+  }
+
+  private boolean hasRecords(RegionDescriptor region) {
+    List<FamilySlice> slices = new ArrayList<>(SnapshotScan.slices(region, false));
+    slices.addAll(RegionColumnRanges.optional(store.database(), region.range()));
+    try (ReadOptions newest = new ReadOptions().setTotalOrderSeek(true)) {
+      return new SnapshotScan(store.database(), newest, region, slices, 1, () -> {})
+          .next()
+          .isPresent();
+    }
+  }
+
+  private SnapshotDescription accept(byte[] description) {
+    SnapshotDescription described = SnapshotDescription.decode(description);
     if (described.withHeads()) {
       // The sender has learned of the feature level before this store.
       store.useVersionsInPlace(database);
     }
+    return described;
+  }
+
+  /** Runs the steps after the deletion. */
+  void complete(
+      Path files,
+      SnapshotDescription described,
+      long replica,
+      long index,
+      long term,
+      Consumer<WriteBatch> raftState)
+      throws IOException {
+    database.flush();
+    after.accept(Step.FLUSHED);
     try {
-      take(place, ended);
-      delete(place);
-      place.ended.forEach(one -> store.forget(one.descriptor().range()));
-      database.flush();
-      after.accept(Step.FLUSHED);
       ingest(files);
-      finish(described, replica, index, term, raftState);
     } catch (RocksDBException e) {
-      throw StoreDatabase.failed("installing region " + region, e);
+      throw StoreDatabase.failed("installing region " + described.descriptor().id(), e);
     }
+    finish(described, replica, index, term, raftState);
   }
 
   /** The ranges that a snapshot replaces. Used by one installation, on its thread. */

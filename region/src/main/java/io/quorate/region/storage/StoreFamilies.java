@@ -20,6 +20,9 @@ public final class StoreFamilies {
   /** Number of flushed files at which RocksDB delays all writes, including those of apply. */
   static final int SLOWDOWN_FILES = 5 * YOUNG_FILES;
 
+  /** Bits for each key in the filters of ingested files. */
+  static final int BLOOM_BITS = 10;
+
   private static final int STOP_FILES = 8 * YOUNG_FILES;
   private static final int DATA_BLOCK_BYTES = 8 << 10;
   private static final int HEAD_BLOCK_BYTES = 4 << 10;

@@ -71,6 +71,7 @@ import io.quorate.region.storage.format.HeadHints;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.storage.format.SnapshotChunk;
 import io.quorate.region.storage.format.SnapshotDescription;
 import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockCodec;
@@ -437,6 +438,11 @@ final class RegionSamples {
         List.of(new MergeState.Decision(3, true), new MergeState.Decision(4, false)),
         List.of(new MergeState.Ended(new RegionId(5), 6)));
     add("merge-state", merge, MergeRecord::encode, MergeRecord::decode);
+    add(
+        "snapshot-chunk",
+        new SnapshotChunk("data", List.of(new SnapshotChunk.Entry(KEY, VALUE))),
+        SnapshotChunk::encode,
+        SnapshotChunk::decode);
     add(
         "snapshot-description",
         new SnapshotDescription(Map.of((byte) 'a', KEY, (byte) 'b', VALUE), false),

@@ -13,12 +13,16 @@ import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
@@ -39,6 +43,7 @@ public final class TestStore implements AutoCloseable {
 
   private final Path directory;
   private final SharedStoreConfig config;
+  private final RaftDatabaseConfig sizes;
   private RaftDatabase database;
   private SharedStore store;
 
@@ -47,12 +52,41 @@ public final class TestStore implements AutoCloseable {
   }
 
   TestStore(Path directory, SharedStoreConfig config, Layout layout) {
+    this(directory, config, layout, RaftDatabaseConfig.defaults());
+  }
+
+  private TestStore(
+      Path directory, SharedStoreConfig config, Layout layout, RaftDatabaseConfig sizes) {
     this.directory = directory;
     this.config = config;
-    this.database =
-        RaftDatabase.open(directory, StoreFamilies.all(), RaftDatabaseConfig.defaults());
+    this.sizes = sizes;
+    this.database = RaftDatabase.open(directory, StoreFamilies.all(), sizes);
     this.store = SharedStore.on(database, config);
     use(layout);
+  }
+
+  /** Opens a store whose replayable writes bypass the write-ahead log, as on a server. */
+  public static TestStore withWalBypass(Path directory) {
+    TestStore store = new TestStore(
+        directory,
+        SharedStoreConfig.defaults(),
+        Layout.IN_PLACE,
+        RaftDatabaseConfig.defaults().withWalBypassAfterBytes(0));
+    store.database.useSegments();
+    return store;
+  }
+
+  /** Opens a copy of the files as a killed process would leave them. */
+  public TestStore afterKill(Path image) throws IOException, RocksDBException {
+    database.db().pauseBackgroundWork();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, image.resolve(directory.relativize(file)));
+      }
+    } finally {
+      database.db().continueBackgroundWork();
+    }
+    return new TestStore(image, config, Layout.IN_PLACE, sizes);
   }
 
   void use(Layout layout) {
@@ -78,7 +112,7 @@ public final class TestStore implements AutoCloseable {
   /** Closes and opens the database, like a restart of the process. */
   public void reopen() {
     close();
-    database = RaftDatabase.open(directory, StoreFamilies.all(), RaftDatabaseConfig.defaults());
+    database = RaftDatabase.open(directory, StoreFamilies.all(), sizes);
     store = SharedStore.on(database, config);
   }
 

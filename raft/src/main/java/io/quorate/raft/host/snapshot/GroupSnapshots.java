@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import io.quorate.file.Directories;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.host.Snapshots;
@@ -181,18 +180,8 @@ public final class GroupSnapshots implements SnapshotStorage {
    */
   public SnapshotMetadata install(RangeReader fetched) throws Exception {
     SnapshotMetadata snapshot = SnapshotMetas.toRecord(fetched.load(), peers);
-    try {
-      ranges()
-          .orElseThrow()
-          .install(
-              fetched.files(),
-              snapshot.index(),
-              snapshot.term(),
-              fetched.description(),
-              batch -> records.put(batch, group, snapshot));
-    } finally {
-      Directories.delete(fetched.files());
-    }
+    fetched.install(
+        snapshot.index(), snapshot.term(), batch -> records.put(batch, group, snapshot));
     newest = snapshot;
     return snapshot;
   }

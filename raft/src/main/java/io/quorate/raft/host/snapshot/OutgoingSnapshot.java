@@ -16,12 +16,13 @@ import io.quorate.raft.storage.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot that is offered to other replicas. The state is pinned when a replica needs it, and
- * the files are written at the first download. Thread-safe.
+ * A snapshot that is offered to other replicas. The state is pinned when a replica needs it. It is
+ * read in chunks by each download, or written to files by the first that needs them. Thread-safe.
  */
 final class OutgoingSnapshot {
   private final GroupId group;
@@ -40,6 +41,10 @@ final class OutgoingSnapshot {
 
   @GuardedBy("this")
   private boolean released;
+
+  /** Whether downloads may be reading the pinned state. */
+  @GuardedBy("this")
+  private boolean chunked;
 
   private volatile boolean failed;
 
@@ -96,12 +101,37 @@ final class OutgoingSnapshot {
     return directory;
   }
 
+  /**
+   * Returns a source of the chunks; empty if the snapshot has only files. It fails once the
+   * snapshot is closed, which waits for a read but never for a receiver.
+   */
+  synchronized Optional<ChunkedSnapshots.Source> chunks() {
+    if (released || !(pinned instanceof ChunkedSnapshots.Chunked state)) {
+      return Optional.empty();
+    }
+    chunked = true;
+    ChunkedSnapshots.Source source = state.chunks();
+    return Optional.of(() -> next(source));
+  }
+
+  private synchronized Optional<byte[]> next(ChunkedSnapshots.Source source) {
+    if (closed) {
+      throw new ClosedException("the snapshot was closed");
+    }
+    try {
+      return source.next();
+    } catch (RuntimeException e) {
+      failed = true;
+      throw e;
+    }
+  }
+
   /** Returns the files. Writes them at the first call. Blocks on disk I/O. */
   synchronized SnapshotFiles files() throws Exception {
     if (files != null) {
       return files;
     }
-    if (closed || released) {
+    if (closed || failed) {
       throw new ClosedException("the snapshot was closed");
     }
     boolean whole = false;
@@ -114,7 +144,9 @@ final class OutgoingSnapshot {
       return built;
     } finally {
       failed = !whole;
-      release();
+      if (!chunked) {
+        release();
+      }
     }
   }
 
@@ -131,7 +163,7 @@ final class OutgoingSnapshot {
     return all.build();
   }
 
-  /** Returns whether writing the files has failed. Another snapshot must then replace this one. */
+  /** Returns whether reading the state has failed. Another snapshot must then replace this one. */
   boolean failed() {
     return failed;
   }

@@ -1,45 +1,54 @@
 package io.quorate.raft.host.snapshot;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.quorate.file.Directories;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.WriteBatch;
 
 /**
  * A range snapshot that is offered to another replica, or was received and is about to be
  * installed. jraft closes it.
  */
 public final class RangeReader extends FilelessReader {
-  private final String uri;
-  private final @Nullable Path files;
-  private final byte[] description;
+  /** Replaces the state of a replica with a received snapshot. */
+  interface Installation {
+    void run(long index, long term, Consumer<WriteBatch> raftState) throws Exception;
+  }
 
-  private RangeReader(SnapshotMeta meta, String uri, @Nullable Path files, byte[] description) {
+  private record Received(Path files, Installation installation) {}
+
+  private final String uri;
+  private final @Nullable Received received;
+
+  private RangeReader(SnapshotMeta meta, String uri, @Nullable Received received) {
     super(meta);
     this.uri = uri;
-    this.files = files;
-    this.description = description;
+    this.received = received;
   }
 
   /** Creates the reader on the leader. */
   static RangeReader offered(SnapshotMeta meta, String uri) {
-    return new RangeReader(meta, uri, null, new byte[0]);
+    return new RangeReader(meta, uri, null);
   }
 
   /** Creates the reader on the receiver. */
-  static RangeReader fetched(SnapshotMeta meta, Path files, byte[] description) {
-    return new RangeReader(meta, "", files, description);
+  static RangeReader fetched(SnapshotMeta meta, Path files, Installation installation) {
+    return new RangeReader(meta, "", new Received(files, installation));
   }
 
-  Path files() {
-    if (files == null) {
+  /** Installs the received snapshot, and deletes what is left of its files. */
+  void install(long index, long term, Consumer<WriteBatch> raftState) throws Exception {
+    if (received == null) {
       throw new IllegalStateException(
           "a snapshot offered to another store cannot be installed here");
     }
-    return files;
-  }
-
-  byte[] description() {
-    return description;
+    try {
+      received.installation().run(index, term, raftState);
+    } finally {
+      Directories.delete(received.files());
+    }
   }
 
   @Override

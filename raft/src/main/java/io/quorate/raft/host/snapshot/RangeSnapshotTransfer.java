@@ -1,16 +1,10 @@
 package io.quorate.raft.host.snapshot;
 
-import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.concurrent.TokenBucket;
 import io.quorate.file.Directories;
 import io.quorate.proto.SnapshotFetch;
-import io.quorate.proto.SnapshotFile;
-import io.quorate.proto.SnapshotFiles;
-import io.quorate.proto.SnapshotHead;
-import io.quorate.proto.SnapshotPiece;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.host.SnapshotConfig;
@@ -20,8 +14,6 @@ import io.quorate.raft.transport.RaftTransport;
 import io.quorate.raft.transport.SnapshotFetching;
 import io.quorate.raft.transport.SnapshotOutput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,15 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers range snapshots between stores: offers the snapshots that replicas need, sends their
- * files within the limits, and downloads them. One per host. Thread-safe.
+ * Transfers range snapshots between stores: offers the snapshots that replicas need, sends them
+ * within the limits, and downloads them. One per host. Thread-safe.
  *
  * <p>A group's offered snapshot is kept during a download and for some time afterwards, and its log
  * is not truncated above it. A retry with a newer index would cancel the running download, and this
  * could repeat forever.
  *
- * <p>Every group can have an offer, so replicas on a store that is down delay no others. Only few
- * offers keep their files.
+ * <p>Every group can have an offer, so replicas on a store that is down delay no others. Files
+ * exist only for state machines and receivers that know no chunks, and only few offers keep them.
  */
 public final class RangeSnapshotTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
@@ -59,6 +51,12 @@ public final class RangeSnapshotTransfer {
    * Maximum number of snapshots with files, as a multiple of those that can be sent concurrently.
    */
   private static final int WRITTEN_PER_SENDING = 2;
+
+  /**
+   * Maximum duration of a download, as a multiple of the install timeout. It goes at the pace of
+   * the receiver's disk.
+   */
+  private static final int DOWNLOAD_TIMEOUTS = 12;
 
   private final long store;
   private final SnapshotConfig config;
@@ -79,6 +77,7 @@ public final class RangeSnapshotTransfer {
   /** How the snapshot of a group is used. The lock guards the mutable fields. */
   private static final class Offer {
     private final OutgoingSnapshot snapshot;
+    private final long pinnedNanos = System.nanoTime();
     private int downloads;
     private boolean fetched;
     private boolean written;
@@ -277,7 +276,7 @@ public final class RangeSnapshotTransfer {
       out.refuse("store " + store + " is already sending " + config.maxSending() + " snapshots");
     } else {
       try {
-        senders.execute(() -> sendOrReportFailure(offer, out));
+        senders.execute(() -> sendOrReportFailure(offer, request.getAcceptsChunks(), out));
       } catch (RejectedExecutionException closing) {
         sending.release();
         end(offer);
@@ -294,9 +293,14 @@ public final class RangeSnapshotTransfer {
         return null;
       }
       if (!offer.snapshot.hasMemberOn(request.getEnvelope().getFromStore())) {
-        // The receiver would refuse it, but only after the writing of its files has begun.
+        // The receiver would refuse it, but only after the sending has begun.
         offer.outdated = true;
         return null;
+      }
+      if (!offer.written
+          && System.nanoTime() - offer.pinnedNanos > config.keep().toNanos()) {
+        // Otherwise a receiver that refuses again and again would keep the state pinned for ever.
+        offer.outdated = true;
       }
       offer.downloads++;
       offer.fetched = true;
@@ -316,16 +320,23 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private void sendOrReportFailure(Offer offer, SnapshotOutput out) {
+  private void sendOrReportFailure(Offer offer, boolean acceptsChunks, SnapshotOutput out) {
     long startedAt = System.nanoTime();
     try {
-      evictFor(offer).forEach(Offer::close);
-      long bytes = send(offer.snapshot, out);
+      SnapshotSender sender = new SnapshotSender(offer.snapshot, out, config, rate, sentBytes);
+      Optional<ChunkedSnapshots.Source> chunks =
+          acceptsChunks ? offer.snapshot.chunks() : Optional.empty();
+      if (chunks.isPresent()) {
+        sender.sendChunks(chunks.get());
+      } else {
+        evictFor(offer).forEach(Offer::close);
+        sender.sendFiles();
+      }
       LOG.info(
           "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
           offer.snapshot.group(),
           offer.snapshot.index(),
-          bytes,
+          sender.bytes(),
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -366,37 +377,6 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private long send(OutgoingSnapshot snapshot, SnapshotOutput out) throws Exception {
-    out.send(SnapshotPiece.newBuilder()
-        .setHead(SnapshotHead.newBuilder()
-            .setMeta(snapshot.meta().toByteString())
-            .setDescription(snapshot.description()))
-        .build());
-    SnapshotFiles files = snapshot.files();
-    out.send(SnapshotPiece.newBuilder().setFiles(files).build());
-    byte[] buffer = new byte[config.pieceBytes()];
-    for (SnapshotFile file : files.getFilesList()) {
-      send(snapshot.directory().resolve(file.getName()), buffer, out);
-    }
-    out.end();
-    return files.getFilesList().stream().mapToLong(SnapshotFile::getBytes).sum();
-  }
-
-  private void send(Path file, byte[] buffer, SnapshotOutput out)
-      throws IOException, InterruptedException {
-    try (InputStream in = Files.newInputStream(file)) {
-      for (int read = in.readNBytes(buffer, 0, buffer.length);
-          read > 0;
-          read = in.readNBytes(buffer, 0, buffer.length)) {
-        TimeUnit.NANOSECONDS.sleep(rate.reserve(read, System.nanoTime()));
-        out.send(SnapshotPiece.newBuilder()
-            .setData(ByteString.copyFrom(buffer, 0, read))
-            .build());
-        sentBytes.addAndGet(read);
-      }
-    }
-  }
-
   /**
    * Downloads a snapshot from another store. Blocks.
    *
@@ -413,11 +393,11 @@ public final class RangeSnapshotTransfer {
     }
     Path files = directory.resolve("in").resolve(group + "-" + numbers.incrementAndGet());
     boolean whole = false;
-    try (SnapshotReceiver receiver = new SnapshotReceiver(files, ranges::refusal)) {
+    try (SnapshotReceiver receiver = new SnapshotReceiver(files, ranges)) {
       fetch(group, Long.parseLong(parts[0]), Long.parseLong(parts[1]), receiver, fetching);
-      SnapshotMeta meta = receiver.finish();
+      RangeReader fetched = RangeReader.fetched(receiver.finish(), files, receiver.installation());
       whole = true;
-      return RangeReader.fetched(meta, files, receiver.description());
+      return fetched;
     } catch (IOException e) {
       throw new IllegalStateException("writing the snapshot failed: " + e.getMessage(), e);
     } finally {
@@ -432,13 +412,12 @@ public final class RangeSnapshotTransfer {
   private void fetch(
       GroupId group, long from, long number, SnapshotReceiver receiver, SnapshotFetching fetching) {
     long startedAt = System.nanoTime();
-    transport
-        .get()
-        .fetch(from, group.value(), number, config.installTimeout().toMillis(), fetching, piece -> {
-          long before = receiver.bytes();
-          receiver.take(piece);
-          receivedBytes.addAndGet(receiver.bytes() - before);
-        });
+    long timeoutMillis = DOWNLOAD_TIMEOUTS * config.installTimeout().toMillis();
+    transport.get().fetch(from, group.value(), number, timeoutMillis, fetching, piece -> {
+      long before = receiver.bytes();
+      receiver.take(piece);
+      receivedBytes.addAndGet(receiver.bytes() - before);
+    });
     LOG.info(
         "snapshot received: group={} index={} from_store={} bytes={} elapsed_ms={}",
         group,

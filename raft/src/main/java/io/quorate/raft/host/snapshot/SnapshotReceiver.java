@@ -4,8 +4,12 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.file.OwnerOnly;
+import io.quorate.proto.SnapshotChunkPart;
+import io.quorate.proto.SnapshotEnd;
 import io.quorate.proto.SnapshotFile;
+import io.quorate.proto.SnapshotHead;
 import io.quorate.proto.SnapshotPiece;
+import io.quorate.raft.host.RangeSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -13,23 +17,32 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the pieces of one snapshot to files and checks them. Not thread-safe; used by one
- * download.
+ * Checks the pieces of one snapshot. Passes its chunks to the state machine, or writes its files.
+ * Not thread-safe; used by one download.
  */
 final class SnapshotReceiver implements AutoCloseable {
   private static final int BUFFER = 256 << 10;
 
+  /** Longest wait for the disk before a chunk. The sender ends a download without progress. */
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final Path directory;
-  private final Function<byte[], Optional<String>> refusal;
+  private final RangeSnapshots ranges;
+  private final ChunkCodec codec = new ChunkCodec();
   private final Deque<SnapshotFile> expected = new ArrayDeque<>();
   private @Nullable SnapshotMeta meta;
   private byte[] description = new byte[0];
+  private ChunkedSnapshots.@Nullable Receiver chunks;
+  private long receivedChunks;
+  private boolean ended;
   private boolean listed;
   private @Nullable SnapshotFile current;
   private @Nullable OutputStream out;
@@ -37,13 +50,9 @@ final class SnapshotReceiver implements AutoCloseable {
   private long written;
   private long bytes;
 
-  /**
-   * @param refusal checks the snapshot's description before any file is accepted; returns the
-   *     reason for a rejection
-   */
-  SnapshotReceiver(Path directory, Function<byte[], Optional<String>> refusal) {
+  SnapshotReceiver(Path directory, RangeSnapshots ranges) {
     this.directory = directory;
-    this.refusal = refusal;
+    this.ranges = ranges;
   }
 
   /**
@@ -54,26 +63,78 @@ final class SnapshotReceiver implements AutoCloseable {
   void take(SnapshotPiece piece) {
     try {
       switch (piece.getWhatCase()) {
-        case HEAD -> {
-          meta = SnapshotMeta.parseFrom(piece.getHead().getMeta());
-          description = piece.getHead().getDescription().toByteArray();
-          refusal.apply(description).ifPresent(reason -> {
-            throw new IllegalStateException(reason);
-          });
-        }
+        case HEAD -> begin(piece.getHead());
+        case PART -> add(piece.getPart());
+        case END -> end(piece.getEnd());
         case FILES -> begin(piece.getFiles().getFilesList());
         case DATA -> write(piece.getData());
         case WHAT_NOT_SET ->
-          throw new IllegalStateException("snapshot chunk type is not supported by this version");
+          throw new IllegalStateException("snapshot piece type is not supported by this version");
       }
     } catch (IOException e) {
       throw new IllegalStateException("writing the snapshot failed: " + e.getMessage(), e);
     }
   }
 
+  private void begin(SnapshotHead head) throws IOException {
+    if (meta != null) {
+      throw outOfOrder();
+    }
+    meta = SnapshotMeta.parseFrom(head.getMeta());
+    description = head.getDescription().toByteArray();
+    ranges.refusal(description).ifPresent(reason -> {
+      throw new IllegalStateException(reason);
+    });
+    if (head.getChunked()) {
+      if (!(ranges instanceof ChunkedSnapshots chunked)) {
+        throw new IllegalStateException("the state machine accepts snapshots only as files");
+      }
+      OwnerOnly.createDirectories(directory);
+      chunks = chunked.receive(directory, description);
+    }
+  }
+
+  private void add(SnapshotChunkPart part) {
+    ChunkedSnapshots.Receiver to = expectedChunks();
+    bytes += part.getSerializedSize();
+    codec.decode(part).ifPresent(chunk -> {
+      awaitDisk(to);
+      to.accept(chunk);
+      receivedChunks++;
+    });
+  }
+
+  private static void awaitDisk(ChunkedSnapshots.Receiver to) {
+    long startedAt = System.nanoTime();
+    while (to.isDiskBehind() && System.nanoTime() - startedAt < MAX_WAIT_NANOS) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  private void end(SnapshotEnd end) {
+    ChunkedSnapshots.Receiver to = expectedChunks();
+    if (codec.isInsideChunk() || end.getChunks() != receivedChunks) {
+      throw new CorruptDataException(
+          "the snapshot has " + end.getChunks() + " chunks, but " + receivedChunks + " arrived");
+    }
+    to.finish();
+    ended = true;
+  }
+
+  private ChunkedSnapshots.Receiver expectedChunks() {
+    if (chunks == null || ended) {
+      throw outOfOrder();
+    }
+    return chunks;
+  }
+
+  private static IllegalStateException outOfOrder() {
+    return new IllegalStateException("snapshot pieces arrived out of order");
+  }
+
   private void begin(List<SnapshotFile> files) throws IOException {
-    if (meta == null || listed) {
-      throw new IllegalStateException("snapshot chunks arrived out of order");
+    if (meta == null || listed || chunks != null) {
+      throw outOfOrder();
     }
     listed = true;
     OwnerOnly.createDirectories(directory);
@@ -114,7 +175,7 @@ final class SnapshotReceiver implements AutoCloseable {
     if (written < file.getBytes()) {
       return;
     }
-    close();
+    closeFile();
     if ((int) crc.getValue() != file.getCrc()) {
       throw new CorruptDataException("file " + file.getName() + " is corrupt: checksum mismatch");
     }
@@ -124,14 +185,19 @@ final class SnapshotReceiver implements AutoCloseable {
   /** Returns the metadata after checking that the snapshot is complete. */
   SnapshotMeta finish() {
     SnapshotMeta whole = meta;
-    if (whole == null || !listed || current != null || !expected.isEmpty()) {
+    boolean complete = chunks != null ? ended : listed && current == null && expected.isEmpty();
+    if (whole == null || !complete) {
       throw new IllegalStateException("the snapshot stream ended early");
     }
     return whole;
   }
 
-  byte[] description() {
-    return description.clone();
+  /** Returns how the complete snapshot is installed. */
+  RangeReader.Installation installation() {
+    return chunks != null
+        ? chunks::install
+        : (index, term, raftState) ->
+            ranges.install(directory, index, term, description, raftState);
   }
 
   long bytes() {
@@ -140,6 +206,13 @@ final class SnapshotReceiver implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    if (chunks != null) {
+      chunks.close();
+    }
+    closeFile();
+  }
+
+  private void closeFile() throws IOException {
     OutputStream open = out;
     out = null;
     if (open != null) {

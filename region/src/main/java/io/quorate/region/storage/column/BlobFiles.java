@@ -61,8 +61,7 @@ public final class BlobFiles {
    */
   static BlobFiles enable(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
     BlobFiles files = new BlobFiles(database, sizes, minBytes);
-    // RocksDB's limit is for the whole record. No shorter value may reach it.
-    long minRecordBytes = (long) minBytes + VersionRecord.HEAD_BYTES + Integer.BYTES;
+    long minRecordBytes = files.minRecordBytes();
     // For each change RocksDB writes, syncs and verifies a file with all options.
     try (ColumnFamilyOptions current = database.data().getDescriptor().getOptions()) {
       if (!current.enableBlobFiles() || current.minBlobSize() != minRecordBytes) {
@@ -75,6 +74,14 @@ public final class BlobFiles {
       throw StoreDatabase.failed("reading the options of blob files", e);
     }
     return files;
+  }
+
+  /**
+   * Returns the length from which a record of {@code data} is stored in a blob file. RocksDB's
+   * limit is for the whole record, and no shorter value may reach it.
+   */
+  public long minRecordBytes() {
+    return (long) minBytes + VersionRecord.HEAD_BYTES + Integer.BYTES;
   }
 
   /** Records the length of a version's value if it is long. */

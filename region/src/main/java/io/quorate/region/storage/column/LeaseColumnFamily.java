@@ -11,6 +11,7 @@ import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.Registration;
 import io.quorate.region.mvcc.ByteWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,6 +47,12 @@ public final class LeaseColumnFamily {
   /** Receives copied records. */
   public interface Sink {
     void put(byte[] key, byte[] value) throws RocksDBException;
+  }
+
+  /** Receives copied records until it has enough. */
+  public interface BoundedSink {
+    /** Returns whether to continue. */
+    boolean put(byte[] key, byte[] value) throws RocksDBException;
   }
 
   /** Returns the key of a lease's record in the namespace of a region. */
@@ -177,13 +184,16 @@ public final class LeaseColumnFamily {
   private static void visitKeys(
       StoreDatabase database, ReadOptions asOf, long lease, KeyRange range, KeyVisitor visitor)
       throws RocksDBException {
-    byte[] end = range.isUnbounded()
-        ? KeyRange.prefix(Bytes.wrap(key(lease, Bytes.EMPTY))).end().unsafeArray()
-        : key(lease, range.end());
-    scan(database, asOf, key(lease, range.start()), end, entry -> {
+    scan(database, asOf, key(lease, range.start()), keysEnd(lease, range), entry -> {
       byte[] key = entry.key();
       return visitor.visit(Bytes.wrap(Arrays.copyOfRange(key, KEY_HEAD, key.length)));
     });
+  }
+
+  private static byte[] keysEnd(long lease, KeyRange range) {
+    return range.isUnbounded()
+        ? KeyRange.prefix(Bytes.wrap(key(lease, Bytes.EMPTY))).end().unsafeArray()
+        : key(lease, range.end());
   }
 
   private interface RecordVisitor {
@@ -194,18 +204,22 @@ public final class LeaseColumnFamily {
   /**
    * RocksDB must know the end. Otherwise it passes all deleted records after it, such as the keys
    * of other leases that have ended.
+   *
+   * @return false if the visitor has stopped the scan
    */
-  private static void scan(
+  private static boolean scan(
       StoreDatabase database, ReadOptions asOf, byte[] start, byte[] end, RecordVisitor visitor)
       throws RocksDBException {
     try (Slice bound = new Slice(end);
         ReadOptions options = new ReadOptions(asOf).setIterateUpperBound(bound);
         RocksIterator entry =
             database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
-      entry.seek(start);
-      while (StoreDatabase.isValid(entry) && visitor.visit(entry)) {
-        entry.next();
+      for (entry.seek(start); StoreDatabase.isValid(entry); entry.next()) {
+        if (!visitor.visit(entry)) {
+          return false;
+        }
       }
+      return true;
     }
   }
 
@@ -258,14 +272,7 @@ public final class LeaseColumnFamily {
         });
   }
 
-  /** Copies all records of the region, in key order. */
-  public static void copy(
-      StoreDatabase database, ReadOptions asOf, RegionId region, KeyRange range, Sink to)
-      throws RocksDBException {
-    copy(database, asOf, region, range, any -> true, to);
-  }
-
-  /** Same, with only some registrations and their keys. */
+  /** Copies the records of the region in key order, with only some registrations and their keys. */
   public static void copy(
       StoreDatabase database,
       ReadOptions asOf,
@@ -274,26 +281,48 @@ public final class LeaseColumnFamily {
       Predicate<Registration> included,
       Sink to)
       throws RocksDBException {
-    RecordVisitor copy = entry -> {
-      to.put(entry.key(), entry.value());
+    copyFrom(database, asOf, region, range, included, new byte[0], (key, value) -> {
+      to.put(key, value);
       return true;
-    };
-    scan(database, asOf, ownedBound(range.start()), ownedEnd(range), copy);
+    });
+  }
+
+  /**
+   * Like {@link #copy}, for the records from a storage key on.
+   *
+   * @return false if the sink has stopped the copy
+   */
+  public static boolean copyFrom(
+      StoreDatabase database,
+      ReadOptions asOf,
+      RegionId region,
+      KeyRange range,
+      Predicate<Registration> included,
+      byte[] from,
+      BoundedSink to)
+      throws RocksDBException {
+    RecordVisitor copy = entry -> to.put(entry.key(), entry.value());
     // Registrations are ordered by lease id as unsigned number, as the index entries must be.
-    visitRegistrations(database, region, asOf, one -> {
-      if (included.test(one)) {
-        visitKeys(database, asOf, one.lease(), range, key -> {
-          to.put(key(one.lease(), key), new byte[0]);
-          return true;
-        });
-      }
-    });
-    visitRegistrations(database, region, asOf, one -> {
-      if (included.test(one)) {
-        to.put(registration(region, one.lease()), one.encode());
-      }
-    });
-    scan(database, asOf, expiry(range.start()), expiryEnd(range), copy);
+    RecordVisitor copyKeys = entry -> {
+      Registration one = Registration.decode(entry.value());
+      byte[] start = later(from, key(one.lease(), range.start()));
+      return !included.test(one) || scan(database, asOf, start, keysEnd(one.lease(), range), copy);
+    };
+    RecordVisitor copyRegistration = entry -> {
+      Registration one = Registration.decode(entry.value());
+      return !included.test(one) || to.put(registration(region, one.lease()), one.encode());
+    };
+    int kind = from.length == 0 ? OWNED : from[0];
+    long firstLease = kind == KEY ? ByteBuffer.wrap(from).getLong(1) : 0;
+    byte[] end = registrations(region.value() + 1);
+    return scan(database, asOf, later(from, ownedBound(range.start())), ownedEnd(range), copy)
+        && (kind > KEY || scan(database, asOf, registration(region, firstLease), end, copyKeys))
+        && scan(database, asOf, later(from, registrations(region.value())), end, copyRegistration)
+        && scan(database, asOf, later(from, expiry(range.start())), expiryEnd(range), copy);
+  }
+
+  private static byte[] later(byte[] one, byte[] other) {
+    return Arrays.compareUnsigned(one, other) > 0 ? one : other;
   }
 
   /** Adds the record of a change to a write. */

@@ -1,0 +1,119 @@
+package io.quorate.raft.host.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.handler.codec.compression.DecompressionException;
+import io.grpc.netty.shaded.io.netty.handler.codec.compression.Snappy;
+import io.quorate.failure.CorruptDataException;
+import io.quorate.proto.SnapshotBlock;
+import io.quorate.proto.SnapshotChunkPart;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * Divides the chunks of a snapshot into compressed messages, and joins them again. An instance
+ * decodes one stream. Not thread-safe.
+ */
+final class ChunkCodec {
+  /** Largest input of Netty's Snappy. */
+  private static final int BLOCK_BYTES = Short.MAX_VALUE;
+
+  /** Shorter blocks are not worth a compression. */
+  private static final int MIN_COMPRESSED_BYTES = 64;
+
+  /** Far above the largest record, which a chunk must contain whole. */
+  private static final int MAX_CHUNK_BYTES = 256 << 20;
+
+  /** The parts of the current chunk. */
+  private ByteString received = ByteString.EMPTY;
+
+  /** Returns the parts of a chunk, each with at most so many of its bytes. */
+  static List<SnapshotChunkPart> encode(byte[] chunk, int partBytes) {
+    List<SnapshotChunkPart> parts = new ArrayList<>();
+    int at = 0;
+    do {
+      SnapshotChunkPart.Builder part = SnapshotChunkPart.newBuilder();
+      int end = Math.min(chunk.length, at + partBytes);
+      while (at < end) {
+        int length = Math.min(BLOCK_BYTES, end - at);
+        part.addBlocks(compress(chunk, at, length));
+        at += length;
+      }
+      if (at == chunk.length) {
+        part.setEndsChunk(true).setCrc(crc(chunk));
+      }
+      parts.add(part.build());
+    } while (at < chunk.length);
+    return parts;
+  }
+
+  private static SnapshotBlock compress(byte[] chunk, int from, int length) {
+    if (length >= MIN_COMPRESSED_BYTES) {
+      ByteBuf out = Unpooled.buffer(length + length / 8);
+      try {
+        new Snappy().encode(Unpooled.wrappedBuffer(chunk, from, length), out, length);
+        if (out.readableBytes() < length) {
+          return SnapshotBlock.newBuilder()
+              .setData(ByteString.copyFrom(out.nioBuffer()))
+              .setCompressed(true)
+              .build();
+        }
+      } finally {
+        out.release();
+      }
+    }
+    return SnapshotBlock.newBuilder()
+        .setData(UnsafeByteOperations.unsafeWrap(chunk, from, length))
+        .build();
+  }
+
+  /**
+   * Adds the next part, and returns the chunk if the part ends it.
+   *
+   * @throws CorruptDataException if the chunk differs from the one that was sent
+   */
+  Optional<byte[]> decode(SnapshotChunkPart part) {
+    for (SnapshotBlock block : part.getBlocksList()) {
+      received = received.concat(block.getCompressed() ? expand(block.getData()) : block.getData());
+      if (received.size() > MAX_CHUNK_BYTES) {
+        throw new CorruptDataException("snapshot chunk exceeds " + MAX_CHUNK_BYTES + " bytes");
+      }
+    }
+    if (!part.getEndsChunk()) {
+      return Optional.empty();
+    }
+    byte[] chunk = received.toByteArray();
+    received = ByteString.EMPTY;
+    if (crc(chunk) != part.getCrc()) {
+      throw new CorruptDataException("snapshot chunk is corrupt: checksum mismatch");
+    }
+    return Optional.of(chunk);
+  }
+
+  /** Returns whether the last part has left its chunk incomplete. */
+  boolean isInsideChunk() {
+    return !received.isEmpty();
+  }
+
+  private static ByteString expand(ByteString block) {
+    ByteBuf out = Unpooled.buffer(BLOCK_BYTES, BLOCK_BYTES);
+    try {
+      new Snappy().decode(Unpooled.wrappedBuffer(block.toByteArray()), out);
+      return ByteString.copyFrom(out.nioBuffer());
+    } catch (DecompressionException | IndexOutOfBoundsException | IllegalArgumentException e) {
+      throw new CorruptDataException("snapshot chunk is corrupt: " + e.getMessage(), e);
+    } finally {
+      out.release();
+    }
+  }
+
+  private static int crc(byte[] chunk) {
+    CRC32C crc = new CRC32C();
+    crc.update(chunk);
+    return (int) crc.getValue();
+  }
+}
