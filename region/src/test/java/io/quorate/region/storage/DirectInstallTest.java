@@ -208,6 +208,23 @@ class DirectInstallTest {
   }
 
   @Test
+  void countersArriveWithTheirData() throws Exception {
+    from.store().storeCounters();
+    to.store().storeCounters();
+    RegionStore region = from.store().opened(REGION).orElseThrow();
+    region.counting().count(() -> {});
+    pinned.close();
+    pinned = RangeSnapshot.of(from.store(), REGION);
+    RegionCounters counted = region.counters().orElseThrow();
+    put(region, "later", LONG);
+
+    download(begin(step -> {}), () -> {}).install(pinned.index(), pinned.term(), batch -> {});
+
+    assertThat(counted.keys()).isEqualTo(31);
+    assertThat(to.store().open(REGION).counters()).hasValue(counted);
+  }
+
+  @Test
   void strayRecordsInTheRangeAreDeleted() throws Exception {
     try (WriteBatch batch = new WriteBatch()) {
       batch.put(to.database().family(StoreDatabase.TXN), DataRange.lower(RANGE), new byte[1]);
