@@ -3,7 +3,6 @@ package io.quorate.namespace;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
@@ -13,7 +12,6 @@ import io.quorate.proto.LockInfo;
 import io.quorate.proto.RegionError;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
-import io.quorate.proto.WatchEvent;
 import io.quorate.proto.WatchResponse;
 import java.util.List;
 
@@ -93,25 +91,17 @@ public record MessageMapping(KeyMapping keys) {
     return unchanged ? response : (Response) convert(response, this::visible);
   }
 
+  /** Returns the response as the client sees it. Regions encode its events with visible keys. */
   public WatchResponse visible(WatchResponse response) {
-    boolean events = response.getEventsCount() > 0 && keys.namespace() != NamespaceKeys.DEFAULT;
     if (response.hasRefused()) {
       return response.toBuilder()
           .setRefused(response.getRefused().toBuilder()
               .setMessage(keys.visible(response.getRefused().getMessage())))
           .build();
     }
-    if (!events && !response.hasMoved()) {
-      return response;
-    }
-    WatchResponse.Builder visible = response.toBuilder();
-    if (response.hasMoved()) {
-      visible.setMoved(visible(response.getMoved()));
-    }
-    for (int i = 0; events && i < response.getEventsCount(); i++) {
-      visible.setEvents(i, convert(event(response.getEvents(i)), this::visible).toByteString());
-    }
-    return visible.build();
+    return response.hasMoved()
+        ? response.toBuilder().setMoved(visible(response.getMoved())).build()
+        : response;
   }
 
   public LockInfo visible(LockInfo lock) {
@@ -140,14 +130,6 @@ public record MessageMapping(KeyMapping keys) {
                   .setRegionId(error.getKeyOutOfRange().getRegionId()));
     }
     return visible.build();
-  }
-
-  private static WatchEvent event(ByteString encoded) {
-    try {
-      return WatchEvent.parseFrom(encoded);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a region sent an invalid event", e);
-    }
   }
 
   private static Message convert(Message message, Conversion conversion) {

@@ -1,6 +1,7 @@
 package io.quorate.region.watch;
 
 import io.quorate.failure.CorruptDataException;
+import io.quorate.namespace.KeyMapping;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.AppliedRestore;
 import io.quorate.region.storage.ChangeRevision;
@@ -52,8 +53,9 @@ final class CatchUp {
    * @param upTo last revision to read
    * @param index number of the write after which the store contains all changes up to {@code upTo}
    * @param scope which changes are included
+   * @param keys of the watcher's namespace
    */
-  record Job(ChangeRevision after, long upTo, long index, Scope scope) {
+  record Job(ChangeRevision after, long upTo, long index, Scope scope, KeyMapping keys) {
     /** Which changes a job includes. */
     enum Scope {
       /** All applied changes. */
@@ -236,7 +238,9 @@ final class CatchUp {
         bytes += spec.previous()
             ? Math.max(
                 event.weight(),
-                event.bytesWithPrevious(store::at, store::gcSafePoint).size())
+                event
+                    .bytesWithPrevious(job.keys(), store::at, store::gcSafePoint)
+                    .size())
             : event.weight();
       }
       change = peek.get();

@@ -2,6 +2,8 @@ package io.quorate.region.watch;
 
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.WatchEvent;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.Version;
@@ -84,11 +86,15 @@ final class Event {
     return OVERHEAD + key.length() + version.value().length();
   }
 
-  /** Returns the encoded {@link WatchEvent}. */
-  ByteString bytes() {
+  /**
+   * Returns the encoded {@link WatchEvent}, with the key as clients see it.
+   *
+   * @param keys of the watcher's namespace, which is the same for all watchers of a key
+   */
+  ByteString bytes(KeyMapping keys) {
     ByteString known = plain;
     if (known == null) {
-      known = message().build().toByteString();
+      known = message(keys).build().toByteString();
       plain = known;
     }
     return known;
@@ -100,14 +106,17 @@ final class Event {
    *
    * @param gcSafePoint returns the GC safe point; called after the read
    */
-  ByteString bytesWithPrevious(Versions versions, LongSupplier gcSafePoint) {
+  ByteString bytesWithPrevious(KeyMapping keys, Versions versions, LongSupplier gcSafePoint) {
     ByteString known = withPrevious;
     if (known == null) {
       Version kept = previous;
       Version before = kept != null ? kept : versions.at(key, position.revision() - 1);
       known = before.isLive() && gcSafePoint.getAsLong() < position.revision()
-          ? message().setPrevious(Responses.keyValue(key, before)).build().toByteString()
-          : bytes();
+          ? message(keys)
+              .setPrevious(Responses.keyValue(visibleKey(keys), before))
+              .build()
+              .toByteString()
+          : bytes(keys);
       // Queues of other watchers may keep a shared event, and count only its weight.
       if (!shared || known.size() <= KEPT_WEIGHTS * weight()) {
         withPrevious = known;
@@ -117,10 +126,14 @@ final class Event {
     return known;
   }
 
-  private WatchEvent.Builder message() {
+  private Bytes visibleKey(KeyMapping keys) {
+    return keys.namespace() == NamespaceKeys.DEFAULT ? key : keys.visible(key);
+  }
+
+  private WatchEvent.Builder message(KeyMapping keys) {
     return WatchEvent.newBuilder()
         .setDelete(delete())
-        .setKv(Responses.keyValue(key, version))
+        .setKv(Responses.keyValue(visibleKey(keys), version))
         .setSub(position.sub());
   }
 }

@@ -4,6 +4,8 @@ import io.quorate.memory.MemoryPool;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.proto.GroupProgress;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.WatchResponse;
@@ -33,6 +35,7 @@ public final class WatchConnection {
 
   private final WatchLimits limits;
   private final WatchSink sink;
+  private final KeyMapping keys;
   private final Executor threads;
   private final LongSupplier compacted;
   private final Consumer<WatchRegistration> router;
@@ -55,6 +58,7 @@ public final class WatchConnection {
       Consumer<WatchRegistration> router) {
     this.limits = limits;
     this.sink = sink;
+    this.keys = new KeyMapping(sink.namespace());
     this.threads = threads;
     this.compacted = compacted;
     this.router = router;
@@ -178,6 +182,10 @@ public final class WatchConnection {
   }
 
   // ------------------------------------------------------------------ calls from the regions
+
+  KeyMapping keys() {
+    return keys;
+  }
 
   long compacted() {
     return compacted.getAsLong();

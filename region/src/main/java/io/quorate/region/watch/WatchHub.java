@@ -6,6 +6,7 @@ import io.quorate.failure.CorruptDataException;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
+import io.quorate.namespace.KeyMapping;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.order.ResolvedRevision;
@@ -397,7 +398,8 @@ public final class WatchHub {
     tail.keepFrom(writes);
     long upTo =
         scope == CatchUp.Job.Scope.UP_TO_LOCK ? Math.min(lastRevision, bound) : lastRevision;
-    return new CatchUp.Job(cursor.sentUpTo(), upTo, writes, scope);
+    return new CatchUp.Job(
+        cursor.sentUpTo(), upTo, writes, scope, cursor.connection().keys());
   }
 
   private boolean read(Cursor cursor, CatchUp.Job job, WatchResponse.Builder out, WatchSink sink) {
@@ -491,11 +493,13 @@ public final class WatchHub {
   /** Adds events to a response until their size reaches a limit. */
   private void encode(Cursor cursor, List<Event> events, WatchResponse.Builder out, long maxBytes) {
     boolean previous = cursor.spec().previous();
+    KeyMapping keys = cursor.connection().keys();
     long bytes = 0;
     for (int i = 0; i < events.size() && bytes < maxBytes; i++) {
       Event event = events.get(i);
-      ByteString encoded =
-          previous ? event.bytesWithPrevious(store::at, store::gcSafePoint) : event.bytes();
+      ByteString encoded = previous
+          ? event.bytesWithPrevious(keys, store::at, store::gcSafePoint)
+          : event.bytes(keys);
       out.addEvents(encoded);
       bytes += encoded.size();
     }

@@ -11,6 +11,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.WatchEvent;
 import io.quorate.proto.WatchResponse;
@@ -43,6 +44,7 @@ import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,8 +89,17 @@ class WatchHubTest {
     hub = watchFactory.hub(store, reason -> {
       throw new AssertionError(reason);
     });
+    connect(NamespaceKeys.DEFAULT);
+  }
+
+  private void connect(int namespace) {
     connection = watchFactory.connect(
         new WatchSink() {
+          @Override
+          public int namespace() {
+            return namespace;
+          }
+
           @Override
           public boolean ready() {
             return ready;
@@ -660,6 +671,26 @@ class WatchHubTest {
     assertThat(reported(1))
         .containsExactly(
             "put " + second + " a=2<1", "del " + deleted + " a=<2", "put " + again + " a=3<");
+  }
+
+  @Test
+  void anEventOfANamespaceIsEncodedOnceWithItsVisibleKey() {
+    connect(1);
+    Bytes stored = NamespaceKeys.prefix(1).concat(Bytes.utf8("a"));
+    apply(Put.of(stored, Bytes.utf8("1")));
+    watch(1, NamespaceKeys.range(1), revision + 1);
+    watch(2, NamespaceKeys.range(1), revision + 1);
+    observed.clear();
+    long second = apply(Put.of(stored, Bytes.utf8("2")));
+    runTasks();
+    assertThat(observed.get(0).getEvents(0)).isSameAs(observed.get(1).getEvents(0));
+    watch(3, NamespaceKeys.range(1), second);
+    assertThat(List.of(reported(1), reported(2), reported(3)))
+        .containsOnly(List.of("put " + second + " a=2<1"));
+    assertThat(observed)
+        .flatMap(WatchResponse::getEventsList)
+        .as("neither the key nor that of the previous version has the prefix")
+        .noneMatch(event -> event.toString(StandardCharsets.ISO_8859_1).contains("\u00ffns"));
   }
 
   @Test
