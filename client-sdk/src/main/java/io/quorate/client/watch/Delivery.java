@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the updates of one watch to its listener, one at a time and within its demand. Owned by
- * the watch. Updates are added on the watch's loop and delivered on the callback threads.
+ * the watch. Updates are added on the watch's loop and delivered on the executor.
  */
 final class Delivery {
   private record Item(WatchUpdate update, long bytes) {}
@@ -79,7 +79,9 @@ final class Delivery {
 
   synchronized void request(long updates) {
     demand = demand + updates < 0 ? Long.MAX_VALUE : demand + updates;
-    wake();
+    if (!queue.isEmpty()) {
+      wake();
+    }
   }
 
   /**

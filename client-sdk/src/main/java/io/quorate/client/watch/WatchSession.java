@@ -71,7 +71,10 @@ final class WatchSession implements Watch {
             : limits.revisionBytes(),
         !options.immediate());
     this.delivery = new Delivery(
-        client.callbacks(), listener, demand, () -> client.onLoop(() -> client.touch(this)));
+        listener instanceof NonBlockingListener ? client::onLoop : client.callbacks(),
+        listener,
+        demand,
+        () -> client.onLoop(() -> client.touch(this)));
   }
 
   WatchOptions options() {

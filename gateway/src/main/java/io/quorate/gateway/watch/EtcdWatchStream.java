@@ -31,8 +31,8 @@ import java.util.function.Function;
 
 /**
  * One stream of etcd's Watch service. It maps the client's watch ids to watches of the SDK. Owned
- * by its call. Requests arrive on I/O threads and updates on the SDK's callback threads. This
- * object's lock guards everything, and nothing blocks.
+ * by its call. Requests arrive on the port's I/O threads and updates on the SDK's. This object's
+ * lock guards everything, and nothing blocks.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 

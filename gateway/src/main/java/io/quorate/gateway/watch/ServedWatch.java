@@ -2,9 +2,9 @@ package io.quorate.gateway.watch;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
+import io.quorate.client.watch.NonBlockingListener;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchEvent;
-import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * that arrives in fragments is collected in a {@link LargeMessage}, since a client must receive all
  * of it or nothing. The stream's lock guards all fields.
  */
-final class ServedWatch implements WatchListener {
+final class ServedWatch implements NonBlockingListener {
   /** Estimated heap of a watch with that of the SDK, without its keys. */
   private static final int OBJECT_BYTES = 1536;
 
