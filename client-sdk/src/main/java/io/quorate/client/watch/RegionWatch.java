@@ -47,8 +47,8 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private int failures;
   private boolean resolvedRevisionRequested;
   private boolean created;
-  /** Whether the store reports one resolved revision for all region watches of the session. */
-  private boolean grouped;
+  /** Set while the store reports one resolved revision for all region watches of the session. */
+  private WatchStream.@Nullable Group group;
 
   private long lastReceivedNanos;
   private long openedNanos;
@@ -124,7 +124,6 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     stream = on;
     phase = Phase.LISTENING;
     created = false;
-    grouped = false;
     resolvedRevisionRequested = false;
     openedNanos = System.nanoTime();
     lastReceivedNanos = openedNanos;
@@ -161,7 +160,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       failed(WatchSession.failure(response));
     } else {
       created |= response.getCreated();
-      grouped |= response.getGrouped();
+      if (response.getGrouped()) {
+        joinGroup();
+      }
       if (response.getResolved() != 0) {
         resolvedRevisionRequested = false;
       }
@@ -203,12 +204,25 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     }
   }
 
+  private void joinGroup() {
+    WatchStream.Group joined = stream == null ? null : stream.groupOf(id);
+    group = joined;
+    if (joined != null) {
+      session.merge().join(part, joined.parts());
+    }
+  }
+
   @Override
-  public void onGroupResolved(long revision) {
-    if (phase == Phase.LISTENING && grouped) {
-      lastReceivedNanos = System.nanoTime();
+  public void onGroupResolved(WatchStream.Group resolved, long revision) {
+    session.merge().resolved(resolved.parts(), revision);
+    client.touch(session);
+  }
+
+  /** Counts the last response of the group as one to this region watch. */
+  private void countGroupResponse() {
+    if (group != null && group.respondedNanos() - lastReceivedNanos > 0) {
+      lastReceivedNanos = group.respondedNanos();
       resolvedRevisionRequested = false;
-      session.onResolved(this, revision);
     }
   }
 
@@ -219,7 +233,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   void awaitResolvedRevision(long revision) {
     WatchStream on = stream;
     if (phase != Phase.LISTENING
-        || !grouped
+        || group == null
         || on == null
         || !on.requestGroupProgress(id, revision)) {
       requestResolvedRevision();
@@ -228,6 +242,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
 
   /** Requests the resolved revision, unless a request is pending. */
   private void requestResolvedRevision() {
+    countGroupResponse();
     WatchStream on = stream;
     if (phase == Phase.LISTENING && created && !resolvedRevisionRequested && on != null) {
       resolvedRevisionRequested = true;
@@ -256,6 +271,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     if (nowNanos - openedNanos > RESET_FAILURES_NANOS && created) {
       failures = 0;
     }
+    countGroupResponse();
     if (nowNanos - lastReceivedNanos > silence) {
       if (resolvedRevisionRequested || !created) {
         leaveStream();
@@ -271,8 +287,15 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     WatchStream on = stream;
     if (on != null) {
       on.cancel(id);
-      stream = null;
+      forgetStream();
     }
+  }
+
+  /** Later resolved revisions of the store do not hold for this part. */
+  private void forgetStream() {
+    stream = null;
+    group = null;
+    session.merge().leave(part);
   }
 
   /** Stops this part when the watch ends. */
@@ -285,7 +308,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   // ------------------------------------------------------------------ Retry
 
   private void failed(Failure failure) {
-    stream = null;
+    forgetStream();
     phase = Phase.SEEKING;
     int ownGeneration = ++generation;
     learn(failure);

@@ -4,10 +4,9 @@ import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.Set;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Merges the events of all regions of a range into one history. Each part delivers its events in
@@ -49,18 +48,22 @@ final class WatchMerge {
     private long incompleteBytes;
     private long highestReceived;
     private boolean started;
+
+    boolean hasEvents() {
+      return !held.isEmpty() || !incomplete.isEmpty();
+    }
   }
 
   /** A part of the range that one region watch covers. */
   static final class Part {
     private final KeyRange range;
     private final OrderedGroup group;
-    private Position next;
+    private final Frontier.Mark<Part> mark;
 
-    private Part(KeyRange range, OrderedGroup group, Position next) {
+    private Part(KeyRange range, OrderedGroup group, Frontier<Part> frontier, Position next) {
       this.range = range;
       this.group = group;
-      this.next = next;
+      this.mark = frontier.add(this, next);
     }
 
     KeyRange range() {
@@ -69,19 +72,22 @@ final class WatchMerge {
 
     /** Returns the position before which all events of this part were received. */
     Position next() {
-      return next;
+      return mark.next();
     }
 
     /** Returns the revision up to which all events of this part were received. */
     long frontier() {
-      return next.revision() - 1;
+      return next().revision() - 1;
     }
   }
 
   private final boolean immediate;
   private final long revisionBytes;
-  private final Set<Part> parts = new LinkedHashSet<>(2);
-  private final List<OrderedGroup> groups = new ArrayList<>(1);
+  private final Frontier<Part> frontier = new Frontier<>();
+
+  /** The groups that have events. */
+  private final List<OrderedGroup> waiting = new ArrayList<>(1);
+
   private long heldBytes;
 
   /**
@@ -95,24 +101,17 @@ final class WatchMerge {
   WatchMerge(KeyRange range, Position start, boolean immediate, long revisionBytes) {
     this.immediate = immediate;
     this.revisionBytes = revisionBytes;
-    add(range, group(), start);
-  }
-
-  private OrderedGroup group() {
-    OrderedGroup created = new OrderedGroup();
-    groups.add(created);
-    return created;
+    add(range, new OrderedGroup(), start);
   }
 
   private Part add(KeyRange range, OrderedGroup group, Position next) {
-    Part part = new Part(range, group, next);
-    parts.add(part);
+    Part part = new Part(range, group, frontier, next);
     group.parts.add(part);
     return part;
   }
 
   Collection<Part> parts() {
-    return parts;
+    return frontier.parts();
   }
 
   /**
@@ -120,12 +119,15 @@ final class WatchMerge {
    */
   void event(Part part, Entry entry) {
     Position position = entry.position();
-    if (position.isBefore(part.next) || !part.range.contains(entry.event().key())) {
+    if (position.isBefore(part.next()) || !part.range.contains(entry.event().key())) {
       throw new IllegalArgumentException("key " + entry.event().key() + " was received at "
-          + position + ", expected from " + part.next + " in " + part.range);
+          + position + ", expected from " + part.next() + " in " + part.range);
     }
-    part.next = position.next();
+    part.mark.advance(position.next());
     OrderedGroup group = part.group;
+    if (!group.hasEvents()) {
+      waiting.add(group);
+    }
     group.started = true;
     group.held.add(entry);
     group.highestReceived = Math.max(group.highestReceived, entry.revision());
@@ -135,30 +137,41 @@ final class WatchMerge {
   /** Handles a resolved revision: all events of the part up to it were received. */
   void resolved(Part part, long revision) {
     if (revision > part.frontier()) {
-      part.next = Position.after(revision);
+      part.mark.advance(Position.after(revision));
       part.group.started = true;
     }
   }
 
+  /** Handles a resolved revision of all parts that have joined. Not for the immediate mode. */
+  void resolved(Frontier.Shared<Part> shared, long revision) {
+    frontier.resolved(shared, revision);
+  }
+
+  /** Lets the later resolved revisions of a store count for the part, until {@link #leave}. */
+  void join(Part part, Frontier.Shared<Part> shared) {
+    frontier.join(part.mark, shared);
+  }
+
+  void leave(Part part) {
+    frontier.leave(part.mark);
+  }
+
   /** Replaces a part by several that together cover its range. They start at its position. */
   List<Part> replace(Part part, List<KeyRange> pieces) {
-    parts.remove(part);
+    frontier.remove(part.mark);
     OrderedGroup group = part.group;
     group.parts.remove(part);
     boolean apart = immediate && !group.started;
-    if (apart && group.parts.isEmpty()) {
-      groups.remove(group);
-    }
     List<Part> fresh = new ArrayList<>(pieces.size());
     for (KeyRange piece : pieces) {
-      fresh.add(add(piece, apart ? group() : group, part.next));
+      fresh.add(add(piece, apart ? new OrderedGroup() : group, part.next()));
     }
     return fresh;
   }
 
   /** Returns the position before which the events of all parts were received. */
   Position next() {
-    return least(parts);
+    return frontier.next();
   }
 
   /** Returns the revision up to which the events of all parts were received. */
@@ -169,7 +182,7 @@ final class WatchMerge {
   private static Position least(Collection<Part> parts) {
     Position least = new Position(Long.MAX_VALUE, 0);
     for (Part part : parts) {
-      least = part.next.isBefore(least) ? part.next : least;
+      least = part.next().isBefore(least) ? part.next() : least;
     }
     return least;
   }
@@ -182,14 +195,15 @@ final class WatchMerge {
    */
   List<Entry> release(long upTo) {
     List<Entry> released = new ArrayList<>();
-    for (OrderedGroup group : groups) {
+    for (OrderedGroup group : waiting) {
       release(group, upTo, released);
     }
+    waiting.removeIf(group -> !group.hasEvents());
     return released;
   }
 
   private void release(OrderedGroup group, long upTo, List<Entry> released) {
-    Position next = least(group.parts);
+    Position next = immediate ? least(group.parts) : next();
     List<Entry> incomplete = group.incomplete;
     if (!incomplete.isEmpty()) {
       long revision = incomplete.get(0).revision();
@@ -227,8 +241,29 @@ final class WatchMerge {
    * 0 if there are none.
    */
   long waitsFor(Part part) {
-    OrderedGroup group = part.group;
-    return group.held.isEmpty() && group.incomplete.isEmpty() ? 0 : group.highestReceived;
+    return part.group.hasEvents() ? part.group.highestReceived : 0;
+  }
+
+  /**
+   * Passes on the parts that must be asked for a resolved revision, with the revision that they
+   * must reach. One part stands for all that share a resolved revision with it.
+   *
+   * @param requested revision that all parts must reach even if no event waits; 0 for none
+   */
+  void forEachAwaited(long requested, ObjLongConsumer<Part> action) {
+    long ofAll = immediate || waiting.isEmpty()
+        ? requested
+        : Math.max(requested, waiting.get(0).highestReceived);
+    if (ofAll > 0) {
+      frontier.forEachBehind(ofAll, part -> action.accept(part, ofAll));
+    }
+    for (int i = 0; immediate && i < waiting.size(); i++) {
+      for (Part part : waiting.get(i).parts) {
+        if (part.frontier() < waitsFor(part)) {
+          action.accept(part, waitsFor(part));
+        }
+      }
+    }
   }
 
   /** Returns the size of the events that wait for other parts, in bytes. */

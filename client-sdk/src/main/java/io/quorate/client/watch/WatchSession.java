@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,8 @@ final class WatchSession implements Watch {
   private long start;
   private boolean ended;
   private boolean responded;
+  /** Whether a region watch may be suspended. */
+  private boolean limited;
   /** Undelivered bytes that were last reported to the client. */
   private long counted;
 
@@ -205,14 +208,7 @@ final class WatchSession implements Watch {
         merge().event(regionWatch.part(), entry);
       }
     }
-    onResolved(regionWatch, response.getResolved());
-  }
-
-  /** Handles a resolved revision of a region watch; 0 is none. */
-  void onResolved(RegionWatch regionWatch, long revision) {
-    if (revision != 0) {
-      merge().resolved(regionWatch.part(), revision);
-    }
+    merge().resolved(regionWatch.part(), response.getResolved());
     client.touch(this);
   }
 
@@ -223,7 +219,7 @@ final class WatchSession implements Watch {
   long group() {
     // A group of one would only take memory. The only part is never joined by another, but
     // replaced.
-    return options.immediate() || merge == null || merge.parts().size() == 1 ? 0 : number;
+    return options.immediate() || regionWatches.size() <= 1 ? 0 : number;
   }
 
   void refused(Refusal refusal) {
@@ -247,12 +243,10 @@ final class WatchSession implements Watch {
     deliver(created.release(progress.limit()), frontier);
     reportProgress(frontier);
     long awaited = progress.isPending() ? progress.awaited() : 0;
-    for (RegionWatch regionWatch : regionWatches.values()) {
-      long needed = Math.max(awaited, created.waitsFor(regionWatch.part()));
-      if (regionWatch.part().frontier() < needed) {
-        regionWatch.awaitResolvedRevision(needed);
-      }
-    }
+    created.forEachAwaited(
+        awaited,
+        (part, revision) ->
+            Objects.requireNonNull(regionWatches.get(part)).awaitResolvedRevision(revision));
     applyBackpressure(created);
   }
 
@@ -287,11 +281,15 @@ final class WatchSession implements Watch {
    * as long as the listener keeps up, since only its progress releases the buffered events.
    */
   private void applyBackpressure(WatchMerge created) {
-    Position slowest = created.next();
     long waiting = delivery.bytes();
     long buffered = created.bufferedBytes();
     long capacity = client.bufferLimit(waiting - counted);
     counted = waiting;
+    if (!limited && waiting <= capacity && buffered <= capacity) {
+      return;
+    }
+    limited = waiting > capacity / 2 || buffered > capacity / 2;
+    Position slowest = created.next();
     for (RegionWatch regionWatch : List.copyOf(regionWatches.values())) {
       boolean ahead = slowest.isBefore(regionWatch.part().next());
       if (waiting > capacity || (buffered > capacity && ahead)) {

@@ -14,6 +14,7 @@ import io.quorate.proto.WatchResponse;
 import io.quorate.proto.WatchResponseBatch;
 import io.quorate.proto.WatchServiceGrpc;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,11 @@ final class WatchStream {
   interface ResponseHandler {
     void onResponse(WatchResponse response);
 
-    /** No event at or below the revision will follow on the created watches of this one's group. */
-    void onGroupResolved(long revision);
+    /**
+     * No event at or below the revision will follow on the created watches of the group. Only one
+     * of its members is called.
+     */
+    void onGroupResolved(Group group, long revision);
 
     void broken(String reason);
   }
@@ -38,10 +42,22 @@ final class WatchStream {
    * The region watches of one session on this stream. The store reports one resolved revision for
    * all of them.
    */
-  private static final class Group {
-    final Map<Long, ResponseHandler> members = new HashMap<>();
+  static final class Group {
+    private final Map<Long, ResponseHandler> members = new LinkedHashMap<>();
+    private final Frontier.Shared<WatchMerge.Part> parts = new Frontier.Shared<>();
     /** The member that sent the pending request; 0 if none is pending. */
-    long requestedBy;
+    private long requestedBy;
+
+    private long respondedNanos = System.nanoTime();
+
+    Frontier.Shared<WatchMerge.Part> parts() {
+      return parts;
+    }
+
+    /** Returns the time of the last response, or of the group's creation. */
+    long respondedNanos() {
+      return respondedNanos;
+    }
   }
 
   private final StoreDescriptor store;
@@ -91,6 +107,12 @@ final class WatchStream {
     return id;
   }
 
+  /** Returns the group of a region watch; null if it has none. */
+  @Nullable
+  Group groupOf(long id) {
+    return groups.get(groupOfWatch.getOrDefault(id, 0L));
+  }
+
   /** Ends a region watch. Its handler receives nothing more. */
   void cancel(long id) {
     if (remove(id) != null) {
@@ -130,8 +152,8 @@ final class WatchStream {
     Group group = groups.get(progress.getGroup());
     if (group != null) {
       group.requestedBy = 0;
-      List.copyOf(group.members.values())
-          .forEach(member -> member.onGroupResolved(progress.getRevision()));
+      group.respondedNanos = System.nanoTime();
+      group.members.values().iterator().next().onGroupResolved(group, progress.getRevision());
     }
   }
 

@@ -77,6 +77,33 @@ class WatchMergeProperties {
   }
 
   @Test
+  void anEventCausesOneRequestForEachStoreHoweverManyRegionsThereAre() {
+    WatchMerge merge = new WatchMerge(KeyRange.ALL, Position.after(0), false, REVISION_BYTES);
+    List<WatchMerge.Part> parts = merge.replace(
+        merge.parts().iterator().next(),
+        IntStream.range(10_000, 20_000)
+            .mapToObj(region -> KeyRange.prefix(Bytes.utf8("k" + region)))
+            .toList());
+    List<Frontier.Shared<WatchMerge.Part>> stores =
+        List.of(new Frontier.Shared<>(), new Frontier.Shared<>(), new Frontier.Shared<>());
+    for (int i = 0; i < parts.size(); i++) {
+      merge.join(parts.get(i), stores.get(i % stores.size()));
+    }
+    stores.forEach(store -> merge.resolved(store, 1));
+
+    WatchMerge.Entry event = entry(Bytes.utf8("k10000"), 2, 0);
+    merge.event(parts.get(0), event);
+    for (int responded = 0; responded < stores.size(); responded++) {
+      assertThat(merge.release(Long.MAX_VALUE)).isEmpty();
+      List<Long> requests = new ArrayList<>();
+      merge.forEachAwaited(0, (part, revision) -> requests.add(revision));
+      assertThat(requests).hasSize(stores.size() - responded).containsOnly(2L);
+      merge.resolved(stores.get(responded), 2);
+    }
+    assertThat(merge.release(Long.MAX_VALUE)).containsExactly(event);
+  }
+
+  @Test
   void regionThatIsDownDelaysOthersOnlyForTwoTicks() {
     ProgressRequest progress = new ProgressRequest();
     progress.request(5);
@@ -107,6 +134,9 @@ class WatchMergeProperties {
     private final UpdateBatcher batcher;
     private final ProgressRequest progress = new ProgressRequest();
     private final List<WatchEvent> delivered = new ArrayList<>();
+    private final List<Frontier.Shared<WatchMerge.Part>> stores =
+        List.of(new Frontier.Shared<>(), new Frontier.Shared<>());
+    private final Map<WatchMerge.Part, Frontier.Shared<WatchMerge.Part>> joined = new HashMap<>();
     private long reported;
     private boolean insideRevision;
 
@@ -138,6 +168,8 @@ class WatchMergeProperties {
         int draw = random.nextInt(100);
         if (draw < 70) {
           nextEvent(part).ifPresent(event -> merge.event(part, event));
+        } else if (draw < 80 && !immediate) {
+          resolveOrMove(part);
         } else if (draw < 90) {
           resolve(part);
         } else if (draw < 94) {
@@ -147,6 +179,10 @@ class WatchMergeProperties {
         } else if (parts.size() < 8) {
           split(part);
         }
+        assertThat(merge.next())
+            .as("SlowestPart")
+            .isEqualTo(Collections.min(
+                merge.parts().stream().map(WatchMerge.Part::next).toList()));
         if (random.nextInt(4) == 0) {
           deliver();
         }
@@ -193,7 +229,32 @@ class WatchMergeProperties {
       }
     }
 
+    /** Lets the part's store report a revision for all its parts, or moves the part. */
+    private void resolveOrMove(WatchMerge.Part part) {
+      Frontier.Shared<WatchMerge.Part> store = joined.get(part);
+      Position before = part.next();
+      if (store == null) {
+        joined.put(part, stores.get(random.nextInt(stores.size())));
+        merge.join(part, joined.get(part));
+      } else if (random.nextInt(4) == 0) {
+        joined.remove(part);
+        merge.leave(part);
+      } else {
+        long most = joined.keySet().stream()
+            .filter(one -> joined.get(one) == store)
+            .mapToLong(one -> nextEvent(one).map(next -> next.revision() - 1).orElse(LAST))
+            .min()
+            .orElseThrow();
+        long revision = Math.max(0, most - random.nextInt(3));
+        merge.resolved(store, revision);
+        assertThat(part.frontier()).isEqualTo(Math.max(before.revision() - 1, revision));
+        return;
+      }
+      assertThat(part.next()).as("MovesKeepThePosition").isEqualTo(before);
+    }
+
     private void split(WatchMerge.Part part) {
+      joined.remove(part);
       Bytes middle = key(random.nextInt(KEYS));
       boolean inside =
           part.range().contains(middle) && !middle.equals(part.range().start());
