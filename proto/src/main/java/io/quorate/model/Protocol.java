@@ -151,6 +151,11 @@ public final class Protocol {
    */
   public static final int REGION_COUNTERS = 12;
 
+  /**
+   * Feature level from which a store resolves all its idle regions by one request to each store.
+   */
+  public static final int IDLE_REGIONS = 12;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

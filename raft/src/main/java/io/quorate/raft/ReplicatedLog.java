@@ -1,6 +1,7 @@
 package io.quorate.raft;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -100,6 +101,34 @@ public interface ReplicatedLog<R> {
       throw new AssertionError("this interface declares readIndex", e);
     }
   }
+
+  /**
+   * Returns this replica's term and voters if it is a settled leader. May wait briefly for the
+   * log's lock.
+   *
+   * @hidden
+   */
+  default Optional<SettledLeader> settled() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether this replica runs and has not voted in a term after this one. It is the answer
+   * of a voter in a ReadIndex round.
+   *
+   * @hidden
+   */
+  default boolean confirms(long term) {
+    return false;
+  }
+
+  /**
+   * Sets the only listener. An implementation of {@link #settled} or {@link #confirms} must call
+   * it.
+   *
+   * @hidden
+   */
+  default void setListener(LogListener listener) {}
 
   /**
    * Changes the membership. The future completes when the change is committed and applied on this

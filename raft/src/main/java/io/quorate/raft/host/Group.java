@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.quorate.raft.GroupId;
+import io.quorate.raft.LogListener;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.StateMachine;
@@ -71,6 +72,7 @@ final class Group implements GroupMachine.Events {
   private volatile JraftFields.@Nullable Parts parts;
   private volatile @Nullable String ended;
   private volatile boolean ready;
+  private volatile LogListener listener = LogListener.NONE;
 
   <R> Group(
       GroupId id,
@@ -83,7 +85,8 @@ final class Group implements GroupMachine.Events {
     this.self = self;
     this.host = host;
     this.peer = host.peers().toPeer(self);
-    this.meta = new SharedMetaStorage(host.database(), id, host.peers());
+    this.meta =
+        new SharedMetaStorage(host.database(), id, host.peers(), () -> listener.beforeTermChange());
     this.storage = new SharedLogStorage(host.database(), id, host.peers());
     this.snapshots =
         new GroupSnapshots(id, host.peers(), host.database(), host.states(), host.ranges(), kind);
@@ -232,6 +235,7 @@ final class Group implements GroupMachine.Events {
 
   private void end(String reason) {
     ended = reason;
+    listener.beforeTermChange();
     notLeading();
     // The leader must notice that this follower no longer responds.
     sleep.wake();
@@ -314,6 +318,14 @@ final class Group implements GroupMachine.Events {
 
   GroupRequests requests() {
     return requests;
+  }
+
+  LogListener listener() {
+    return listener;
+  }
+
+  void setListener(LogListener newListener) {
+    listener = newListener;
   }
 
   long highestVoteTerm() {

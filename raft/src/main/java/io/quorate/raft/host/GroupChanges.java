@@ -45,6 +45,7 @@ final class GroupChanges {
       return CompletableFuture.failedFuture(
           new LogException(Kind.BUSY, "another membership change is in progress"));
     }
+    group.listener().beforeAppend();
     group.sleep().wake();
     waiting.execute(() -> {
       try {

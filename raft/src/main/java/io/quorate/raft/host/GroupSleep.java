@@ -65,7 +65,8 @@ final class GroupSleep implements Sleep.Replica, GroupRpc.Activity {
         List.copyOf(group.quorum().voters()));
   }
 
-  private Optional<Sleep.Position> settled() {
+  /** Returns the end of the log of a leader that has applied it and changes nothing. */
+  Optional<Sleep.Position> settled() {
     long term = group.leadership().leadingTerm();
     if (term == 0
         || node.getNodeState() != State.STATE_LEADER

@@ -7,14 +7,17 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.LogException;
 import io.quorate.raft.LogException.Kind;
+import io.quorate.raft.LogListener;
 import io.quorate.raft.Membership;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.SettledLeader;
 import io.quorate.raft.Witness;
 import io.quorate.raft.host.election.Participation;
+import io.quorate.raft.host.read.Quorum;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +106,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
           Kind.BUSY, "too many proposals are pending, or they fill the memory for log entries");
     }
     Proposal<R> proposal = started.get();
+    group.listener().beforeAppend();
     try {
       node.apply(new Task(ByteBuffer.wrap(data), proposal, expectedTerm));
     } catch (IllegalStateException stopping) {
@@ -143,6 +147,38 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   @Override
   public CompletableFuture<ReadPoint> readIndex(Set<Witness> witnesses) {
     return group.ended().isPresent() ? readIndex() : group.readIndexService().arrive(witnesses);
+  }
+
+  @Override
+  public Optional<SettledLeader> settled() {
+    // A proposal is pending before it is in the log, so the log is checked after the proposals.
+    if (!group.proposals().isEmpty()) {
+      return Optional.empty();
+    }
+    Quorum quorum = group.quorum();
+    // jraft leaves a joint configuration by itself. The second look at the configuration excludes a
+    // change that has ended in between.
+    return group
+        .sleep()
+        .settled()
+        .filter(end -> quorum.sets().size() == 1
+            && quorum.voters().contains(self())
+            && quorum.equals(group.quorum())
+            && confirms(end.term()))
+        .map(end -> new SettledLeader(end.term(), quorum.voters()));
+  }
+
+  @Override
+  public boolean confirms(long term) {
+    return group.ready()
+        && group.ended().isEmpty()
+        && participation.follows(term)
+        && group.highestVoteTerm() <= term;
+  }
+
+  @Override
+  public void setListener(LogListener listener) {
+    group.setListener(listener);
   }
 
   @Override

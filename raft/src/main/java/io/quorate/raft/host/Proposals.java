@@ -36,6 +36,10 @@ final class Proposals {
     return inHost.get();
   }
 
+  boolean isEmpty() {
+    return count.get() == 0;
+  }
+
   /** A place for one more, or nothing at a limit. */
   <R> Optional<Proposal<R>> begin(int bytes) {
     if (count.incrementAndGet() > limit || !entries.tryReserve(bytes)) {

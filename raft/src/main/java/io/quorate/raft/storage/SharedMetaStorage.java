@@ -23,10 +23,18 @@ public final class SharedMetaStorage implements RaftMetaStorage {
   private final PeerIds peers;
   private final byte[] key;
   private final AtomicLong highestVoteTerm = new AtomicLong();
+  private final Runnable onTermRaised;
   private volatile HardState state = HardState.unvoted(0);
   private volatile boolean saving;
 
   public SharedMetaStorage(RaftDatabase database, GroupId group, PeerIds peers) {
+    this(database, group, peers, () -> {});
+  }
+
+  /** @param onTermRaised called after {@link #promisedTerm} has increased, before it is saved */
+  public SharedMetaStorage(
+      RaftDatabase database, GroupId group, PeerIds peers, Runnable onTermRaised) {
+    this.onTermRaised = onTermRaised;
     this.database = database;
     this.peers = peers;
     this.key = RaftKeys.raft(group, RaftKeys.HARD_STATE);
@@ -134,6 +142,8 @@ public final class SharedMetaStorage implements RaftMetaStorage {
   }
 
   private void recordVoteTerm(long term) {
-    highestVoteTerm.accumulateAndGet(term, Math::max);
+    if (highestVoteTerm.getAndAccumulate(term, Math::max) < term) {
+      onTermRaised.run();
+    }
   }
 }

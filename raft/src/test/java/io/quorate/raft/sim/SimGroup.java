@@ -48,6 +48,7 @@ public final class SimGroup<R> {
 
   private long lastIndex;
   private long term;
+  private int rounds;
   private @Nullable ReplicaId leader;
 
   public SimGroup(SimScheduler scheduler, GroupSeed seed, SimFaults faults) {
@@ -135,8 +136,21 @@ public final class SimGroup<R> {
         .forEach(voter -> promise(voter, term));
   }
 
-  void promise(ReplicaId replica, long inTerm) {
-    votedTerms.merge(replica, inTerm, Math::max);
+  /** Lets a replica vote in a term, whether or not a leader is elected in it. */
+  public void promise(ReplicaId replica, long inTerm) {
+    if (inTerm > witness(replica).term()) {
+      votedTerms.put(replica, inTerm);
+      log(replica).ifPresent(SimLog::onTermRaised);
+    }
+  }
+
+  void countRound() {
+    rounds++;
+  }
+
+  /** Returns the number of ReadIndex rounds so far. */
+  public int rounds() {
+    return rounds;
   }
 
   /** Reads the term of a replica. */

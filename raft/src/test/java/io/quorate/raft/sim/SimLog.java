@@ -5,11 +5,13 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.LogException;
+import io.quorate.raft.LogListener;
 import io.quorate.raft.Membership;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.SettledLeader;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.Witness;
 import io.quorate.raft.host.read.Quorum;
@@ -48,6 +50,10 @@ public final class SimLog<R> implements ReplicatedLog<R> {
   private boolean deaf;
   private long appendedAt;
   private long reportedTo;
+  private LogListener listener = LogListener.NONE;
+  private int replicating;
+  /** The last index of a leader's log; {@code Long.MAX_VALUE} if it cannot commit an entry. */
+  private long logEnd;
 
   private record Waiting(long index, long term, CompletableFuture<ReadPoint> future) {}
 
@@ -99,6 +105,8 @@ public final class SimLog<R> implements ReplicatedLog<R> {
       return CompletableFuture.failedFuture(new LogException(
           LogException.Kind.STALE_TERM, "term " + expectedTerm + " is over, it is " + term));
     }
+    replicating++;
+    listener.beforeAppend();
     Bytes entry = Bytes.copyOf(data);
     long inTerm = term;
     // One round trip to a majority, during which the leader may be replaced. The rounds of one
@@ -118,7 +126,9 @@ public final class SimLog<R> implements ReplicatedLog<R> {
 
   private void replicate(long inTerm, CompletableFuture<R> future) {
     SimScheduler scheduler = group.scheduler();
+    replicating--;
     if (crashed || !group.leads(self, inTerm)) {
+      logEnd = inTerm == term ? Long.MAX_VALUE : logEnd;
       fail(future, "deposed before it was committed");
       return;
     }
@@ -129,6 +139,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     }
     boolean reported = !scheduler.chance(group.faults().unknownOutcomes());
     long index = group.commit(entry);
+    logEnd = index;
     if (reported) {
       proposed.put(index, future);
     } else {
@@ -155,6 +166,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
       return CompletableFuture.failedFuture(
           new LogException(LogException.Kind.NOT_LEADER, self + " does not lead"));
     }
+    group.countRound();
     long inTerm = term;
     // Read the index at the request and confirm the leadership afterwards.
     long index = group.leads(self, inTerm) ? group.lastIndex() : known;
@@ -195,6 +207,28 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     ready.forEach(one -> one.future.complete(new ReadPoint(one.term, one.index)));
   }
 
+  /** Uses only what the replica can know: a deposed leader may be settled. */
+  @Override
+  public Optional<SettledLeader> settled() {
+    return leadership().leading() && replicating == 0 && applied >= logEnd && confirms(term)
+        ? Optional.of(new SettledLeader(term, membership().voters()))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean confirms(long inTerm) {
+    return !crashed && group.witness(self).term() <= inTerm;
+  }
+
+  @Override
+  public void setListener(LogListener newListener) {
+    listener = newListener;
+  }
+
+  void onTermRaised() {
+    listener.beforeTermChange();
+  }
+
   @Override
   public CompletableFuture<Membership> change(MembershipChange change) {
     return CompletableFuture.failedFuture(
@@ -232,6 +266,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     leader = self;
     leading = true;
     leadsFrom = from;
+    logEnd = from;
     reachLeading();
   }
 
@@ -313,6 +348,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
 
   void crash() {
     crashed = true;
+    listener.beforeTermChange();
     leading = false;
     leader = null;
   }

@@ -31,6 +31,7 @@ import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.serve.StoreServices;
 import io.quorate.region.serve.lease.SharedLeaseContext;
+import io.quorate.region.serve.watch.IdleRegions;
 import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.serve.watch.ResolvedRevisionTransport;
 import io.quorate.region.serve.watch.WatchRouter;
@@ -42,6 +43,7 @@ import io.quorate.region.watch.WatchConnection;
 import io.quorate.region.watch.WatchFactory;
 import io.quorate.region.watch.WatchSink;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -52,6 +54,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,12 +168,12 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   private ResolvedRevisionLoop resolvedRevisions(Oracle oracle) {
+    BiConsumer<StoreId, byte[]> sender =
+        (to, message) -> raft.sendStoreMessage(to.value(), message);
     return new ResolvedRevisionLoop(
         oracle,
-        new ResolvedRevisionTransport(
-            this::region,
-            (to, message) -> raft.sendStoreMessage(to.value(), message),
-            threads.merges()));
+        new ResolvedRevisionTransport(this::region, sender, threads.merges()),
+        new IdleRegions(oracle, this::featureLevel, this::region, sender, new SecureRandom()));
   }
 
   /**
@@ -246,6 +249,7 @@ public final class StoreEngine implements AutoCloseable {
       merges.wake();
     }
     services.leases().times().tick(services.clock().getAsLong());
+    services.resolved().idle().tick();
     if (++ticks % ticksToResolve == 0) {
       services.resolved().wantAll(hosts.values());
     }

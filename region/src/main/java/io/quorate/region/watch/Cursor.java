@@ -35,6 +35,9 @@ final class Cursor {
   private volatile @Nullable WatchHub hub;
   private volatile Runnable wantResolved = () -> {};
 
+  /** The last resolved revision of an idle period that this watcher had joined. */
+  private volatile long resolvedWhileIdle;
+
   private State state = State.LAGGING;
   /** Position up to which all changes were sent, or are not needed. */
   private ChangeRevision sentUpTo;
@@ -140,7 +143,18 @@ final class Cursor {
   /** Drops the queue. Its events will be read from disk. */
   void lag() {
     state = State.LAGGING;
+    markDelivered(resolvedWhileIdle);
     dropQueue();
+  }
+
+  /** Records that all events up to the revision were sent. Thread-safe. */
+  void onIdleEnded(long resolved) {
+    resolvedWhileIdle = resolved;
+  }
+
+  /** Returns whether all changes that the hub knows were taken, and the watch continues. */
+  boolean isDrained() {
+    return isLive() && queue.isEmpty() && last == null;
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class WatchConnection {
   /** Final responses of watches that no region serves. */
   private final ConcurrentLinkedQueue<WatchResponse> finalResponses = new ConcurrentLinkedQueue<>();
 
+  private final WatchGroups groups = new WatchGroups(this::wake);
   private final AtomicInteger wakes = new AtomicInteger();
   private volatile boolean closed;
 
@@ -104,6 +106,15 @@ public final class WatchConnection {
     }
   }
 
+  /**
+   * Adds a watch to a group, before the watch is created.
+   *
+   * @param group chosen by the client for watches whose events it merges; 0: none
+   */
+  public void addToGroup(long id, long group) {
+    groups.add(id, group);
+  }
+
   /** Refuses a watch for a reason that does not concern its region. */
   public void refuse(long id, RefusalCode code, String reason) {
     sendFinal(refused(id, code, reason));
@@ -147,12 +158,18 @@ public final class WatchConnection {
     }
   }
 
+  /** Requests one resolved revision for all watches of a group. */
+  public void progress(GroupProgress request) {
+    groups.request(request).forEach(this::progress);
+  }
+
   /** Called when the stream was closed. */
   public void close() {
     closed = true;
     for (Cursor cursor : cursors.values()) {
       leave(cursor);
     }
+    groups.close();
   }
 
   private void leave(Cursor cursor) {
@@ -246,10 +263,10 @@ public final class WatchConnection {
     int seen = wakes.get();
     int given = 0;
     while (!closed && given < RESPONSES_PER_RUN && sink.ready()) {
-      WatchResponse message = finalResponses.poll();
+      WatchResponse message = nextResponse();
       Cursor cursor = message == null ? scheduled.poll() : null;
       if (message != null) {
-        sink.send(message);
+        send(message);
       } else if (cursor != null) {
         cursor.scheduled.set(false);
         serve(cursor);
@@ -264,14 +281,36 @@ public final class WatchConnection {
     }
   }
 
+  private @Nullable WatchResponse nextResponse() {
+    WatchResponse last = finalResponses.poll();
+    return last == null ? groups.poll() : last;
+  }
+
+  /** Sends a response, unless its group's response stands for it. For the thread that serves. */
+  void send(WatchResponse response) {
+    WatchResponse sent = response.hasGroupProgress() ? response : groups.filter(response);
+    if (sent != null) {
+      sink.send(sent);
+    }
+  }
+
+  void flush() {
+    sink.flush();
+  }
+
   private void serve(Cursor cursor) {
     WatchHub hub = cursor.hub();
     if (hub == null) {
       return;
     }
     try {
-      if (hub.serve(cursor, sink) && cursor.scheduled.compareAndSet(false, true)) {
-        scheduled.add(cursor);
+      if (hub.serve(cursor)) {
+        if (cursor.scheduled.compareAndSet(false, true)) {
+          scheduled.add(cursor);
+        }
+      } else if (groups.isActive(cursor.spec().id())) {
+        hub.idlePeriodFor(cursor)
+            .ifPresent(period -> groups.join(cursor.spec().id(), period, cursor::onIdleEnded));
       }
     } catch (RuntimeException e) {
       // Catch all exceptions: the failure of one region must not end the watches of others.

@@ -17,6 +17,7 @@ import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.LockTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,10 @@ public final class WatchHub {
   /** A resolved revision that depends on a command which is not reported as applied yet. */
   @GuardedBy("this")
   private @Nullable ResolvedRevision awaitingApply;
+
+  /** The last idle period of the region; it may have ended. */
+  @GuardedBy("this")
+  private @Nullable IdlePeriod idle;
 
   WatchHub(
       RegionStore store,
@@ -222,6 +227,32 @@ public final class WatchHub {
     watchers.unlocked();
   }
 
+  /** Returns whether a watcher would join an idle period. */
+  public synchronized boolean awaitsIdlePeriod() {
+    return watchers.awaitsIdle();
+  }
+
+  /** Called when an idle period has begun. */
+  public synchronized void onIdle(IdlePeriod period) {
+    if (period.lasts()) {
+      idle = period;
+      watchers.onIdle();
+    }
+  }
+
+  /**
+   * Returns the idle period that a watcher may join after it was served. If the region is not idle,
+   * the watcher is served again when it becomes so.
+   */
+  synchronized Optional<IdlePeriod> idlePeriodFor(Cursor cursor) {
+    IdlePeriod period = idle;
+    if (period == null || !period.lasts()) {
+      watchers.awaitIdle(cursor);
+      return Optional.empty();
+    }
+    return cursor.isDrained() ? Optional.of(period) : Optional.empty();
+  }
+
   /** Receives a resolved revision of the region. */
   public synchronized void resolved(ResolvedRevision resolvedRevision) {
     if (resolvedRevision.lastRevision() > lastRevision) {
@@ -311,12 +342,12 @@ public final class WatchHub {
   }
 
   /**
-   * Sends the watcher's next slice to the sink. May block on disk I/O. Calls for the same cursor
-   * must not overlap.
+   * Sends the watcher's next slice. May block on disk I/O. Calls for the same cursor must not
+   * overlap.
    *
    * @return whether the watcher has more data to send immediately
    */
-  boolean serve(Cursor cursor, WatchSink sink) {
+  boolean serve(Cursor cursor) {
     CatchUp.Job job;
     List<Event> taken = List.of();
     WatchResponse.Builder out =
@@ -326,7 +357,7 @@ public final class WatchHub {
       if (last != null) {
         watchers.remove(cursor);
         cursor.connection().ended(cursor);
-        sink.send(last);
+        cursor.connection().send(last);
         return false;
       }
       out.setCreated(cursor.markCreationReported());
@@ -346,11 +377,11 @@ public final class WatchHub {
         out.clearResolved().setFragment(true);
       }
       if (!taken.isEmpty() || out.getCreated() || out.getResolved() != 0) {
-        sink.send(out.build());
+        cursor.connection().send(out.build());
       }
       return needsServing(cursor);
     }
-    return read(cursor, job, out, sink);
+    return read(cursor, job, out);
   }
 
   /**
@@ -402,7 +433,7 @@ public final class WatchHub {
         cursor.sentUpTo(), upTo, writes, scope, cursor.connection().keys());
   }
 
-  private boolean read(Cursor cursor, CatchUp.Job job, WatchResponse.Builder out, WatchSink sink) {
+  private boolean read(Cursor cursor, CatchUp.Job job, WatchResponse.Builder out) {
     CatchUp.Slice slice = job.next() > job.upTo()
         ? nothing(cursor, job)
         : catchUp.read(cursor.spec(), job, compacted(cursor));
@@ -412,9 +443,9 @@ public final class WatchHub {
       out.setFragment(!sent.isEnd()).setResolved(sent.isEnd() ? sent.revision() : 0);
       encode(cursor, held ? List.of() : slice.events(), out, Long.MAX_VALUE);
       // Send this even without events: it shows the client that the watch makes progress.
-      sink.send(out.build());
+      cursor.connection().send(out.build());
       if (!slice.complete()) {
-        sink.flush();
+        cursor.connection().flush();
       }
     }
 

@@ -27,6 +27,9 @@ final class WatcherSet {
   /** Watchers that cannot continue before a lock is released. */
   private final Set<Cursor> behindLocks = new LinkedHashSet<>();
 
+  /** Watchers that would join an idle period. */
+  private final Set<Cursor> awaitingIdle = new LinkedHashSet<>();
+
   private int behind;
   /** Whether a live watcher waits for a resolved revision. */
   private volatile boolean waiting;
@@ -62,6 +65,7 @@ final class WatcherSet {
       index.remove(cursor.spec().range(), cursor);
       awaitingResolvedRevision.remove(cursor);
       behindLocks.remove(cursor);
+      awaitingIdle.remove(cursor);
       waiting = waiting && !awaitingResolvedRevision.isEmpty();
       meters.closed();
       if (!cursor.isLive()) {
@@ -101,7 +105,27 @@ final class WatcherSet {
 
   /** Schedules the watchers that waited for a lock. */
   void unlocked() {
-    for (Iterator<Cursor> each = behindLocks.iterator(); each.hasNext(); ) {
+    schedule(behindLocks);
+  }
+
+  /** Has the watcher scheduled when the next idle period begins. */
+  void awaitIdle(Cursor cursor) {
+    if (cursors.contains(cursor)) {
+      awaitingIdle.add(cursor);
+    }
+  }
+
+  boolean awaitsIdle() {
+    return !awaitingIdle.isEmpty();
+  }
+
+  /** Schedules the watchers that waited for an idle period. */
+  void onIdle() {
+    schedule(awaitingIdle);
+  }
+
+  private static void schedule(Set<Cursor> waiting) {
+    for (Iterator<Cursor> each = waiting.iterator(); each.hasNext(); ) {
       Cursor cursor = each.next();
       each.remove();
       cursor.connection().schedule(cursor);

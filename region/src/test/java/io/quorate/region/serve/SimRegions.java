@@ -8,11 +8,15 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
@@ -33,8 +37,10 @@ import io.quorate.region.merge.MergeListener;
 import io.quorate.region.merge.MergeLoop;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.serve.call.RegionHostConfig;
+import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.lease.LeaseOwnerClient;
 import io.quorate.region.serve.lease.SharedLeaseContext;
+import io.quorate.region.serve.watch.IdleRegions;
 import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.serve.watch.ResolvedRevisionTransport;
 import io.quorate.region.split.SplitListener;
@@ -57,10 +63,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
@@ -99,6 +108,17 @@ final class SimRegions {
 
   private final Map<Integer, ResolvedRevisionTransport> resolvedRevisions = new HashMap<>();
   private final Map<Integer, Map<RegionId, ResolvedRevisionLoop>> loops = new HashMap<>();
+
+  private final Map<Integer, IdleRegions> idle = new HashMap<>();
+
+  long featureLevel = Protocol.FEATURE_LEVEL_MAX;
+
+  /** The sizes of the messages about idle regions so far. */
+  final List<Integer> idleMessages = new ArrayList<>();
+
+  /** If set, these messages arrive once and in time, at the stores that pass the test. */
+  @Nullable
+  IntPredicate receivesIdleMessages;
 
   /** Whether stores exchange resolved revisions. */
   boolean followers;
@@ -263,9 +283,40 @@ final class SimRegions {
   private ResolvedRevisionLoop loop(int store, RegionId region, Oracle port) {
     ResolvedRevisionTransport reported =
         resolvedRevisions.computeIfAbsent(store, this::newResolvedRevisionLoop);
-    ResolvedRevisionLoop created = new ResolvedRevisionLoop(port, reported);
+    ResolvedRevisionLoop created =
+        new ResolvedRevisionLoop(port, reported, idle.computeIfAbsent(store, this::newIdleRegions));
     loops.computeIfAbsent(store, one -> new HashMap<>()).put(region, created);
     return created;
+  }
+
+  private IdleRegions newIdleRegions(int store) {
+    int life = life(store);
+    return new IdleRegions(
+        oracle.port(0),
+        () -> featureLevel,
+        id -> host(store, id),
+        (to, bytes) -> {
+          if (life(store) == life) {
+            sendIdleMessage(store, (int) to.value(), bytes);
+          }
+        },
+        new Random(1000L * life + store));
+  }
+
+  private void sendIdleMessage(int from, int to, byte[] bytes) {
+    idleMessages.add(bytes.length);
+    LongConsumer send = delay -> scheduler.after(delay, () -> {
+      IdleRegions there = idle.get(to);
+      if (there != null) {
+        assertThat(there.onStoreMessage(from, bytes)).isTrue();
+      }
+    });
+    if (receivesIdleMessages == null) {
+      sendLater(to, send);
+    } else if (receivesIdleMessages.test(to)) {
+      // The store with the lower id is nearer.
+      send.accept(100_000L * to);
+    }
   }
 
   private ResolvedRevisionTransport newResolvedRevisionLoop(int store) {
@@ -353,6 +404,7 @@ final class SimRegions {
     merging.remove(store);
     resolvedRevisions.remove(store);
     loops.remove(store);
+    idle.remove(store);
     lives.set(store - 1, lives.get(store - 1) + 1);
     caches.remove(store);
     disks.get(store - 1).crash(scheduler);
@@ -402,6 +454,17 @@ final class SimRegions {
       @Nullable RegionDescriptor best, RegionDescriptor other, Bytes key) {
     boolean isFresher = best == null || other.epoch().version() > best.epoch().version();
     return other.range().contains(key) && isFresher ? other : best;
+  }
+
+  /** Sends a request to the real leader of the key's region. It may get no response. */
+  void send(Bytes key, Request.Builder request, Consumer<Response> sink) {
+    RegionDescriptor region = freshest(key);
+    request.setRegionId(region.id().value()).setEpoch(Wire.epoch(region.epoch()));
+    int leader = leaderStore(region.id());
+    if (leader != 0) {
+      host(leader, region.id())
+          .ifPresent(host -> host.handle(new RegionRequest(request.build(), "", 0, 7), sink));
+    }
   }
 
   int life(int store) {
@@ -580,6 +643,7 @@ final class SimRegions {
   private void tick() {
     running.forEach(store -> List.copyOf(store.values()).forEach(RegionHost::tick));
     merging.values().forEach(MergeLoop::wake);
+    idle.values().forEach(IdleRegions::tick);
     if (followers && ++ticks % TICKS_TO_RESOLVE == 0) {
       loops.forEach((store, regions) -> regions.forEach(
           (id, loop) -> host(store, id).ifPresent(one -> loop.wantAll(List.of(one)))));

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.proto.GroupProgress;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.WatchEvent;
@@ -16,16 +17,20 @@ import io.quorate.region.watch.WatchSink;
 import io.quorate.region.watch.WatchSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A simple client that watches a range over simulated regions. It has one stream per region, and
- * opens a new one after the last received event when a stream ends. It checks the order per region.
- * Completeness is checked at the end.
+ * A simple client that watches a range over simulated regions. It has one stream per store, and
+ * watches a region again after the last received event when its watch ends. It checks the order per
+ * region. Completeness is checked at the end.
  */
 final class SimWatcher {
   /** A received event. The value of a deletion is empty, and so is a missing previous value. */
   record Seen(long revision, int sub, Bytes key, boolean delete, Bytes value, Bytes previous) {}
+
+  private static final long GROUP = 1;
 
   private final SimRegions cluster;
   private final Function<Bytes, RegionDescriptor> routes;
@@ -36,6 +41,13 @@ final class SimWatcher {
   /** Probability that the stream cannot take data. */
   double laziness;
 
+  /** Whether it requests one resolved revision of each store. Must be set before anything runs. */
+  boolean grouped;
+
+  /** Number of responses so far, of regions and of groups. */
+  int responses;
+
+  private final Map<Integer, Stream> streams = new TreeMap<>();
   private final List<Part> parts = new ArrayList<>();
   final List<Seen> seen = new ArrayList<>();
   int reopened;
@@ -93,13 +105,73 @@ final class SimWatcher {
       if (part.compacted) {
         continue;
       }
-      if (cluster.life(part.store) != part.life) {
+      if (!part.stream.isUp()) {
+        part.stream.connection.close();
         part.reopen();
-      } else if (!part.ended) {
-        part.connection.progress(part.id);
-        part.connection.wake();
+      } else if (!part.ended && !grouped) {
+        part.stream.connection.progress(part.id);
       }
     }
+    for (Stream stream : streams.values()) {
+      if (grouped && stream.isUp()) {
+        stream.connection.progress(GroupProgress.newBuilder()
+            .setGroup(GROUP)
+            .setRevision(cluster.oracle.revision())
+            .build());
+      }
+      stream.connection.wake();
+    }
+  }
+
+  private Stream streamTo(int store) {
+    Stream known = streams.get(store);
+    if (known != null && known.isUp()) {
+      return known;
+    }
+    Stream fresh = new Stream(store);
+    streams.put(store, fresh);
+    return fresh;
+  }
+
+  /** The stream to one life of a store. */
+  private final class Stream implements WatchSink {
+    private final int store;
+    private final int life;
+    private final WatchConnection connection;
+
+    Stream(int store) {
+      this.store = store;
+      this.life = cluster.life(store);
+      this.connection = cluster.connect(store, this);
+    }
+
+    boolean isUp() {
+      return cluster.life(store) == life;
+    }
+
+    @Override
+    public boolean ready() {
+      return !cluster.scheduler.chance(laziness);
+    }
+
+    @Override
+    public void send(WatchResponse message) {
+      // The last messages of a crashed process are lost.
+      if (!isUp()) {
+        return;
+      }
+      responses++;
+      for (Part part : parts) {
+        if (part.stream == this && message.hasGroupProgress()) {
+          part.onGroupResolved(message.getGroupProgress().getRevision());
+        } else if (part.id == message.getWatchId()) {
+          part.receive(message);
+        }
+      }
+    }
+
+    @Override
+    public void flush() {}
   }
 
   /** Opens parts that continue after a resolved revision and the events that followed it. */
@@ -117,14 +189,12 @@ final class SimWatcher {
   }
 
   /** Part of the range in one region. */
-  private final class Part implements WatchSink {
+  private final class Part {
     private final KeyRange piece;
-    private final int store;
-    private final int life;
+    private final Stream stream;
     private final long first;
     private final int firstSub;
     private final long id = ++lastId;
-    private final WatchConnection connection;
     private final List<Seen> pending = new ArrayList<>();
     private long frontier;
     private boolean created;
@@ -141,50 +211,43 @@ final class SimWatcher {
       this.firstSub = newest == null ? 0 : newest.sub() + 1;
       this.frontier = frontier;
       int leader = cluster.leaderStore(region.id());
-      this.store = !anyReplica && leader != 0 && cluster.scheduler.chance(0.9)
-          ? leader
-          : (int) cluster.scheduler.pick(1, cluster.stores());
-      this.life = cluster.life(store);
-      this.connection = cluster.connect(store, this);
-      cluster.scheduler.after(
-          cluster.scheduler.pick(1000, 3_000_000),
-          () -> connection.create(
-              new WatchSpec(
-                  id,
-                  piece,
-                  first,
-                  false,
-                  false,
-                  previous,
-                  first > start,
-                  anyReplica,
-                  /* belowCompacted= */ false),
-              firstSub,
-              region.id(),
-              region.epoch().version()));
+      this.stream = streamTo(
+          !anyReplica && leader != 0 && cluster.scheduler.chance(0.9)
+              ? leader
+              : (int) cluster.scheduler.pick(1, cluster.stores()));
+      cluster.scheduler.after(cluster.scheduler.pick(1000, 3_000_000), () -> create(region));
     }
 
-    @Override
-    public boolean ready() {
-      return !cluster.scheduler.chance(laziness);
+    private void create(RegionDescriptor region) {
+      stream.connection.addToGroup(id, grouped ? GROUP : 0);
+      stream.connection.create(
+          new WatchSpec(
+              id,
+              piece,
+              first,
+              false,
+              false,
+              previous,
+              first > start,
+              anyReplica,
+              /* belowCompacted= */ false),
+          firstSub,
+          region.id(),
+          region.epoch().version());
     }
 
-    @Override
-    public void send(WatchResponse message) {
-      // The last messages of a crashed process are lost.
-      if (cluster.life(store) == life) {
-        receive(message);
+    private void onGroupResolved(long revision) {
+      boolean passesEvents =
+          pending.isEmpty() || revision >= pending.get(pending.size() - 1).revision();
+      if (created && !ended && passesEvents) {
+        onResolved(revision);
       }
     }
-
-    @Override
-    public void flush() {}
 
     private void receive(WatchResponse message) {
       if (ended) {
         return;
       }
-      assertThat(message.getWatchId()).isEqualTo(id);
       if (message.hasRefused() && message.getRefused().getCode() == RefusalCode.COMPACTED) {
         assertThat(message.getRefused().getCompacted())
             .as("RefusedOnlyBelowCompacted")
@@ -216,8 +279,12 @@ final class SimWatcher {
             .as("ResolvedNotBelowEvents")
             .isGreaterThanOrEqualTo(pending.get(pending.size() - 1).revision());
       }
-      if (message.getResolved() > frontier) {
-        frontier = message.getResolved();
+      onResolved(message.getResolved());
+    }
+
+    private void onResolved(long revision) {
+      if (revision > frontier) {
+        frontier = revision;
         pending.stream().filter(one -> piece.contains(one.key())).forEach(seen::add);
         pending.clear();
       }
@@ -240,7 +307,6 @@ final class SimWatcher {
       if (parts.remove(this)) {
         ended = true;
         reopened++;
-        connection.close();
         open(piece, frontier, pending);
       }
     }

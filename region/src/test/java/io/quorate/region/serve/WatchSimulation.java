@@ -16,7 +16,6 @@ import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.serve.SimWatcher.Seen;
 import io.quorate.region.serve.call.RegionHostConfig;
-import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.storage.ChangeReader;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.NotedChange;
@@ -56,6 +55,15 @@ class WatchSimulation {
     new Run(seed, seed % 2 == 0, true).play();
   }
 
+  /**
+   * Writes are rare, so that most regions are idle when they get a write, a lock, a new leader or a
+   * new range.
+   */
+  @Seeds(60)
+  void everyWatcherGetsTheHistoryOfIdleRegions(long seed) {
+    new Run(seed, seed % 2 == 0, false).playIdle();
+  }
+
   /** One run with its keyspace, writers, watchers and faults. */
   private static final class Run {
     private final SimScheduler scheduler;
@@ -67,6 +75,7 @@ class WatchSimulation {
     private final boolean merges;
     private final boolean forgets;
     private final SimHistory past;
+    private final List<SimLockedWrite> transactions = new ArrayList<>();
     private boolean over;
 
     /**
@@ -111,6 +120,64 @@ class WatchSimulation {
       }
       scheduler.after(0, this::tick);
       scheduler.runFor(3 * SECOND);
+      finish();
+      if (faultFree) {
+        checkLiveness();
+      }
+    }
+
+    void playIdle() {
+      cluster.electMissing();
+      scheduler.runFor(SECOND / 10);
+      cluster.split(cluster.first.id(), List.of(key(14), key(18), key(22), key(26), key(30)));
+      for (int i = 0; i < 2; i++) {
+        SimWatcher watcher =
+            new SimWatcher(cluster, this::find, cluster.first.range(), 1, false, false);
+        watcher.grouped = true;
+        watcher.laziness = i * 0.5;
+        watchers.add(watcher);
+      }
+      scheduler.after(0, this::tick);
+      scheduler.after(SECOND / 2, this::disturb);
+      scheduler.runFor(5 * SECOND);
+      finish();
+      assertThat(cluster.idleMessages).as("Liveness: regions were idle").isNotEmpty();
+      if (faultFree) {
+        assertThat(transactions).as("Liveness").anyMatch(SimLockedWrite::isCommitted);
+      }
+    }
+
+    /** Changes one region. Then writes to it, while watchers keep asking for resolved revisions. */
+    private void disturb() {
+      if (over) {
+        return;
+      }
+      Bytes key = key();
+      RegionDescriptor region = find(key);
+      long draw = scheduler.pick(0, 19);
+      if (draw < 5) {
+        cluster.group(region.id()).electAny();
+      } else if (draw < 7) {
+        cluster.split(region.id(), List.of(key.concat(Bytes.utf8("~"))));
+      } else if (draw < 9 && merges) {
+        cluster.join(region.id());
+      } else if (draw < 11 && !faultFree) {
+        restartAStore();
+      } else if (draw < 16) {
+        transactions.add(new SimLockedWrite(cluster, key, ++sequence));
+        transactions.get(transactions.size() - 1).start();
+      }
+      scheduler.after(scheduler.pick(0, 60 * MILLISECOND), () -> write(key));
+      for (int i = 0; i < 5; i++) {
+        scheduler.after(
+            scheduler.pick(0, 80 * MILLISECOND), () -> watchers.forEach(SimWatcher::tick));
+      }
+      scheduler.after(SECOND / 10, cluster::electMissing);
+      scheduler.after(scheduler.pick(MILLISECOND, SECOND / 5), this::disturb);
+    }
+
+    /** Ends the faults, lets the watchers catch up, and checks what they have received. */
+    private void finish() {
       over = true;
       watchers.forEach(watcher -> watcher.laziness = 0);
       scheduler.runFor(SECOND);
@@ -151,6 +218,7 @@ class WatchSimulation {
       SimWatcher watcher = new SimWatcher(
           cluster, this::find, range, start, scheduler.chance(0.5), scheduler.chance(0.5));
       watcher.laziness = scheduler.chance(0.5) ? 0 : 0.8;
+      watcher.grouped = scheduler.chance(0.5);
       watchers.add(watcher);
     }
 
@@ -202,14 +270,18 @@ class WatchSimulation {
       } else if (draw < 6) {
         oracle.failOver();
       } else {
-        int victim = (int) scheduler.pick(1, cluster.stores());
-        if (cluster.isUp(1) && cluster.isUp(2) && cluster.isUp(3)) {
-          cluster.crash(victim);
-          scheduler.after(scheduler.pick(0, SECOND / 2), () -> cluster.start(victim));
-        }
+        restartAStore();
       }
       scheduler.after(SECOND / 10, cluster::electMissing);
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::injectFault);
+    }
+
+    private void restartAStore() {
+      int victim = (int) scheduler.pick(1, cluster.stores());
+      if (cluster.isUp(1) && cluster.isUp(2) && cluster.isUp(3)) {
+        cluster.crash(victim);
+        scheduler.after(scheduler.pick(0, SECOND / 2), () -> cluster.start(victim));
+      }
     }
 
     private Bytes key() {
@@ -229,22 +301,16 @@ class WatchSimulation {
       if (left == 0 || over) {
         return;
       }
-      Bytes key = key();
-      RegionDescriptor region = find(key);
-      long id = ++sequence;
-      Request request = draw(key, region, id)
-          .setRequestId(id)
-          .setRegionId(region.id().value())
-          .setEpoch(Wire.epoch(region.epoch()))
-          .setTimeoutMs((int) scheduler.pick(20, 1000))
-          .build();
-      int leader = cluster.leaderStore(region.id());
-      if (leader != 0) {
-        cluster
-            .host(leader, region.id())
-            .ifPresent(host -> host.handle(new RegionRequest(request, "", 0, 7), response -> {}));
-      }
+      write(key());
       scheduler.after(scheduler.pick(0, 40 * MILLISECOND), () -> write(left - 1));
+    }
+
+    private void write(Bytes key) {
+      long id = ++sequence;
+      cluster.send(
+          key,
+          draw(key, find(key), id).setRequestId(id).setTimeoutMs((int) scheduler.pick(20, 1000)),
+          response -> {});
     }
 
     private Request.Builder draw(Bytes key, RegionDescriptor region, long id) {
@@ -298,15 +364,16 @@ class WatchSimulation {
             .as("CompleteOrderedOnce %s from %s", watcher.range, watcher.start)
             .isEqualTo(expected);
       }
-      if (faultFree) {
-        assertThat(history.size()).as("Liveness").isGreaterThan(200);
-        assertThat(cluster.splits).as("Liveness").isPositive();
-        assertThat(cluster.merges > 0).as("Liveness: regions joined").isEqualTo(merges);
-        if (forgets) {
-          letThePastGo();
-        }
-        assertThat(past.removed > 0).as("Liveness: history went").isEqualTo(forgets);
+    }
+
+    private void checkLiveness() {
+      assertThat(past.all().size()).as("Liveness").isGreaterThan(200);
+      assertThat(cluster.splits).as("Liveness").isPositive();
+      assertThat(cluster.merges > 0).as("Liveness: regions joined").isEqualTo(merges);
+      if (forgets) {
+        letThePastGo();
       }
+      assertThat(past.removed > 0).as("Liveness: history went").isEqualTo(forgets);
     }
 
     /**

@@ -58,7 +58,6 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private final WatchConnection connection;
   private final MemoryPool watchMemory;
   private final UnwrittenEvents unwritten;
-  private final WatchGroups groups = new WatchGroups();
   private final AtomicBoolean ended = new AtomicBoolean();
   private boolean known;
 
@@ -132,14 +131,14 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
       connection.progress(id);
     }
     for (GroupProgress progress : request.getGroupProgressList()) {
-      groups.request(progress).forEach(connection::progress);
+      connection.progress(progress);
     }
   }
 
   private void create(WatchCreate create) {
     KeyRange range =
         scope.stored(new RegionId(create.getRegionId()), Wire.range(create.getRange()));
-    groups.add(create.getWatchId(), create.getGroup());
+    connection.addToGroup(create.getWatchId(), create.getGroup());
     connection.create(
         new WatchSpec(
             create.getWatchId(),
@@ -179,7 +178,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     } else if (scope.suspended().getAsBoolean()) {
       end(AuthError.NAMESPACE_SUSPENDED.status());
     } else {
-      groups.filter(mapping.visible(message)).forEach(this::add);
+      add(mapping.visible(message));
     }
   }
 

@@ -7,8 +7,10 @@ import io.quorate.region.order.ResolvedRevision;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -28,12 +30,32 @@ public final class ResolvedRevisionLoop {
   private final Oracle oracle;
   private final AtomicLong rounds = new AtomicLong();
   private final ResolvedRevisionTransport followers;
+  private final IdleRegions idle;
   private final Set<WatchedRegion> wanted = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean requestInFlight = new AtomicBoolean();
 
+  /** Creates a loop that confirms each region by itself, also an idle one. */
   public ResolvedRevisionLoop(Oracle oracle, ResolvedRevisionTransport followers) {
+    this(
+        oracle,
+        followers,
+        new IdleRegions(
+            oracle,
+            () -> 0,
+            id -> Optional.empty(),
+            (to, bytes) -> {},
+            ThreadLocalRandom.current()));
+  }
+
+  public ResolvedRevisionLoop(
+      Oracle oracle, ResolvedRevisionTransport followers, IdleRegions idle) {
     this.oracle = oracle;
     this.followers = followers;
+    this.idle = idle;
+  }
+
+  public IdleRegions idle() {
+    return idle;
   }
 
   /**
@@ -74,7 +96,7 @@ public final class ResolvedRevisionLoop {
 
   /** Handles a message from another store. Returns whether it was about resolved revisions. */
   public boolean onStoreMessage(long from, byte[] bytes) {
-    return followers.onStoreMessage(from, bytes, this::want);
+    return idle.onStoreMessage(from, bytes) || followers.onStoreMessage(from, bytes, this::want);
   }
 
   /** @deprecated use {@link #onStoreMessage} */

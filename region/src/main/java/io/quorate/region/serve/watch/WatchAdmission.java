@@ -24,6 +24,8 @@ public final class WatchAdmission {
   private final RegionContext context;
   private final WatchHub hub;
   private final Resolver resolver;
+  private final ReplicatedLog<EntryResult> raft;
+  private final IdleDetector idle;
   private final Runnable wantResolved;
   private final Predicate<Runnable> mailbox;
   private final InFlightWrites inFlight;
@@ -60,6 +62,18 @@ public final class WatchAdmission {
         },
         () -> resolved.applied(region));
     this.wantResolved = () -> resolved.want(region);
+    this.raft = raft;
+    this.idle = new IdleDetector(context, inFlight, raft, hub, resolved.idle());
+    inFlight.beforeEachBatch(idle::end);
+    raft.setListener(idle);
+  }
+
+  /**
+   * Returns whether this replica has not voted after the term. A later vote is reported to
+   * {@link IdleRegions}. Thread-safe.
+   */
+  boolean confirms(long term) {
+    return raft.confirms(term);
   }
 
   /** Thread-safe. */
@@ -73,7 +87,7 @@ public final class WatchAdmission {
 
   /** Returns whether {@link #tick} may have work. Thread-safe. */
   public boolean needsTicks() {
-    return resolver.isWaiting() || isUsed();
+    return resolver.isWaiting() || isUsed() || idle.hasPeriod();
   }
 
   /** Returns whether this replica has watchers. Thread-safe. */
@@ -147,6 +161,7 @@ public final class WatchAdmission {
    */
   public void tick() {
     resolver.tick();
+    idle.tick();
     boolean overdue = ticks.incrementAndGet() % MAX_WAIT_TICKS == 0;
     if (hub.needsResolvedRevision() && (overdue || !writing)) {
       wantResolved.run();
@@ -159,6 +174,7 @@ public final class WatchAdmission {
    * @param stopped whether to end the watches that accept any replica, too
    */
   public void onLeadershipLost(boolean stopped) {
+    idle.end();
     hub.end(context.errors().notLeader(), stopped);
   }
 }

@@ -18,9 +18,15 @@ public final class InFlightWrites {
   private int active;
 
   private boolean changed;
+  private Runnable beforeBatch = () -> {};
 
   public InFlightWrites(RegionContext context) {
     this.context = context;
+  }
+
+  /** Sets the task that runs for each new batch, before its revisions are requested. */
+  public void beforeEachBatch(Runnable task) {
+    beforeBatch = task;
   }
 
   boolean isEmpty() {
@@ -92,6 +98,7 @@ public final class InFlightWrites {
   }
 
   void add(Batch batch) {
+    beforeBatch.run();
     batches.add(batch);
     active++;
   }
