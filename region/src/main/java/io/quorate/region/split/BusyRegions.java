@@ -58,8 +58,8 @@ public final class BusyRegions {
   /**
    * Adds one check.
    *
-   * @param windows the requests of those led regions that had any. The others keep their keys,
-   *     since a slow disk stops all requests for seconds
+   * @param windows the requests of led regions. Those without any keep their keys, since a slow
+   *     disk stops all requests for seconds
    * @param seconds since the last check
    */
   public synchronized void add(
@@ -80,7 +80,7 @@ public final class BusyRegions {
           || window.requests() > BUSY_SHARE * requests
           || window.bytes() > BUSY_SHARE * bytes) {
         sample(region, window);
-      } else {
+      } else if (window.requests() > 0) {
         loads.remove(region.id());
       }
     }

@@ -56,6 +56,8 @@ class BusyRegionsTest {
     assertThat(run(5, 20).splitKey()).isEqualTo(Bytes.EMPTY);
     assertThat(run(1, 20).splitKey()).isEqualTo(key(10));
     assertThat(run(30, 0).splitKey()).as("while the disk stalls").isEqualTo(key(10));
+    busy.add(Set.of(region.id()), Map.of(region, sample.take()), 1);
+    assertThat(busy.report(region).splitKey()).as("only earlier requests end").isEqualTo(key(10));
     assertThat(run(30, 20, 1, request -> request).splitKey())
         .as("ascending")
         .isEqualTo(Bytes.EMPTY);
