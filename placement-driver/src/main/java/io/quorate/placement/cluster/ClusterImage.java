@@ -311,4 +311,12 @@ public record ClusterImage(
             .mapToLong(own -> own.auth().heapBytes())
             .sum();
   }
+
+  /** Estimates the heap of the GC barriers of all namespaces. */
+  public long barrierHeapBytes() {
+    return history().barrierHeapBytes()
+        + namespaces().contents().values().stream()
+            .mapToLong(own -> own.history().barrierHeapBytes())
+            .sum();
+  }
 }

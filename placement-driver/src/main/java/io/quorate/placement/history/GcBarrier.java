@@ -13,7 +13,7 @@ package io.quorate.placement.history;
  */
 public record GcBarrier(
     String name, String owner, long revision, long ttlMillis, long createdMillis, long renewals) {
-  /** Maximum number of barriers. */
+  /** Maximum number of barriers of one namespace. */
   public static final int MAX_BARRIERS = 1_000;
 
   /** Maximum length of the name and of the owner, in characters. */
@@ -21,6 +21,14 @@ public record GcBarrier(
 
   public static final long MIN_TTL_MILLIS = 1_000;
   public static final long MAX_TTL_MILLIS = 24L * 3_600_000;
+
+  /** Heap of a barrier and of its timer, without the texts. */
+  private static final int OBJECT_BYTES = 300;
+
+  /** Estimates the heap that the barrier takes in PD. */
+  public long heapBytes() {
+    return OBJECT_BYTES + (long) Character.BYTES * (name.length() + owner.length());
+  }
 
   public GcBarrier renewed() {
     return new GcBarrier(name, owner, revision, ttlMillis, createdMillis, renewals + 1);

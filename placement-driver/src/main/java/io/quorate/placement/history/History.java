@@ -25,6 +25,11 @@ public record History(SortedMap<String, GcBarrier> gcBarriers, TimeMap times, lo
     return gcBarriers.values().stream().mapToLong(GcBarrier::revision).reduce(compacted, Math::min);
   }
 
+  /** Estimates the heap of the barriers. */
+  public long barrierHeapBytes() {
+    return gcBarriers.values().stream().mapToLong(GcBarrier::heapBytes).sum();
+  }
+
   public History with(GcBarrier gcBarrier) {
     SortedMap<String, GcBarrier> all = new TreeMap<>(gcBarriers);
     all.put(gcBarrier.name(), gcBarrier);

@@ -54,9 +54,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
    */
   private static final long TENANT_REVISION_MAX = 1L << 52;
 
-  /** The other half is left to the operator's backups, archives and feeds. */
-  private static final int TENANT_BARRIERS_MAX = GcBarrier.MAX_BARRIERS / 2;
-
+  private final BarrierBudget barriers = BarrierBudget.ofHeap();
   private final PlacementConfig config;
   private final PlacementGroup group;
   private final HistoryHost history;
@@ -112,10 +110,9 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
 
   @Override
   public void holdBarrier(HoldBarrierRequest request, StreamObserver<BarrierResponse> out) {
-    int namespace = Selection.current().namespace();
+    Selection selection = Selection.current();
     Consumer<PlacementError> refuse = refusing(out);
-    Optional<PlacementError> refusal =
-        refusal(request.getEnvelope()).or(() -> refusalToTenant(request.getName()));
+    Optional<PlacementError> refusal = refusal(request.getEnvelope());
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());
       return;
@@ -126,18 +123,18 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
         refuse.accept(PlacementErrors.of(
             PlacementError.Code.FUTURE_REVISION,
             "etcdserver: mvcc: required revision is a future revision"));
-      } else {
-        propose(
-            namespace,
-            new SetGcBarrier(new GcBarrier(
-                request.getName(),
-                request.getOwner(),
-                revision,
-                request.getTtlMs(),
-                wallMillis.getAsLong(),
-                0)),
-            out);
+        return;
       }
+      GcBarrier barrier = new GcBarrier(
+          request.getName(),
+          request.getOwner(),
+          revision,
+          request.getTtlMs(),
+          wallMillis.getAsLong(),
+          0);
+      refusalToTenant(selection, barrier)
+          .ifPresentOrElse(
+              refuse, () -> propose(selection.namespace(), new SetGcBarrier(barrier), out));
     });
   }
 
@@ -145,15 +142,11 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
    * A gateway holds barriers for its clients, so only root of {@code default} counts as the
    * operator.
    */
-  private Optional<PlacementError> refusalToTenant(String barrier) {
-    Selection selection = Selection.current();
-    Map<String, GcBarrier> held =
-        group.image().in(selection.namespace()).history().gcBarriers();
+  private Optional<PlacementError> refusalToTenant(Selection selection, GcBarrier barrier) {
     boolean byTenant = selection.namespace() != NamespaceKeys.DEFAULT
         && (selection.caller().isSystem() || !selection.isByOperator());
-    return byTenant && held.size() >= TENANT_BARRIERS_MAX && !held.containsKey(barrier)
-        ? Optional.of(AdminService.invalid(
-            "the namespace already has " + held.size() + " GC barriers: release one first"))
+    return byTenant
+        ? barriers.refusal(group.image(), selection.namespace(), barrier).map(AdminService::invalid)
         : Optional.empty();
   }
 

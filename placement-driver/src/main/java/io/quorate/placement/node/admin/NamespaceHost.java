@@ -65,6 +65,9 @@ public final class NamespaceHost {
     Gauge.builder("quorate.pd.auth.memory.bytes", () -> group.image().authHeapBytes())
         .description("heap that the users and roles of all namespaces take in a server")
         .register(registry);
+    Gauge.builder("quorate.pd.barrier.memory.bytes", () -> group.image().barrierHeapBytes())
+        .description("heap that the GC barriers of all namespaces take")
+        .register(registry);
     // Dashboards and alerts find the metrics before the first namespace.
     meters.show(NamespaceTable.EMPTY.all().stream()
         .map(info -> NamespaceStatus.newBuilder().setInfo(info).build())

@@ -66,7 +66,7 @@ public record PlacementGroup(
   public static final long SEED_TERM = 1;
 
   /** Revisions and heartbeats share the log with the changes of all tenants. */
-  private static final int PROPOSALS_PER_TENANT = 32;
+  private static final int PROPOSALS_OF_TENANTS = 128;
 
   private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
 
@@ -87,7 +87,7 @@ public record PlacementGroup(
         rebuild,
         members,
         new KnownGateways(),
-        new TenantShares(PROPOSALS_PER_TENANT));
+        new TenantShares(PROPOSALS_OF_TENANTS));
   }
 
   public ClusterImage image() {

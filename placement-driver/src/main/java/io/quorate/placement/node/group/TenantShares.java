@@ -1,25 +1,30 @@
 package io.quorate.placement.node.group;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.FairShare;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits how much of one of PD's queues each namespace other than {@code default} may fill.
- * Thread-safe.
+ * Divides places in one of PD's queues among the namespaces other than {@code default}, by the rule
+ * of {@link FairShare}. Thread-safe.
  */
 public final class TenantShares {
-  private final int max;
+  private final int limit;
 
   @GuardedBy("this")
   private final Map<Integer, Integer> used = new HashMap<>();
 
-  public TenantShares(int max) {
-    this.max = max;
+  @GuardedBy("this")
+  private int total;
+
+  /** @param limit of all namespaces together */
+  public TenantShares(int limit) {
+    this.limit = limit;
   }
 
   public synchronized boolean tryAcquire(int namespace, int places) {
-    if (used.getOrDefault(namespace, 0) + places > max) {
+    if (places > FairShare.available(limit, total, used.getOrDefault(namespace, 0))) {
       return false;
     }
     add(namespace, places);
@@ -32,6 +37,7 @@ public final class TenantShares {
 
   @GuardedBy("this")
   private void add(int namespace, int places) {
+    total += places;
     if (used.merge(namespace, places, Integer::sum) == 0) {
       used.remove(namespace);
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * time. Thread-safe.
  */
 final class TenantRevisions {
-  /** A tenant may fill one of this many parts of the queue. */
-  private static final int QUEUE_PARTS = 50;
+  /** All tenants together may fill one of this many parts of the queue. */
+  private static final int QUEUE_PARTS = 8;
 
   /** A client needs one revision for each transaction over several regions. */
   private static final int REVISIONS_PER_SECOND = 100_000;
@@ -26,8 +26,8 @@ final class TenantRevisions {
   private final Map<Integer, TokenBucket> rates = new ConcurrentHashMap<>();
 
   TenantRevisions(OracleLimits limits) {
-    // A client's message has up to two requests.
-    this.places = new TenantShares(Math.max(2, limits.waitingAsksMax() / QUEUE_PARTS));
+    // A client's message has up to two requests, and a share of four places holds them.
+    this.places = new TenantShares(Math.max(4, limits.waitingAsksMax() / QUEUE_PARTS));
   }
 
   /**
