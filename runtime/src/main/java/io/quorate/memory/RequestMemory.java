@@ -85,7 +85,7 @@ public final class RequestMemory {
      * buffers and need no reservation, since each open call has only one.
      */
     SMALL_RESPONSES("small responses"),
-    /** Region replicas. No request creates one, so the limit refuses nothing. */
+    /** Region replicas. The limit holds back only the splits that a tenant's requests cause. */
     REPLICAS("replicas"),
     /**
      * Events that connections of the SDK have not written yet. They are in direct buffers, so they
@@ -101,7 +101,9 @@ public final class RequestMemory {
      * Large gRPC messages that have arrived completely in the spool, and are read into direct
      * buffers.
      */
-    SPOOLED_MESSAGES("spooled messages");
+    SPOOLED_MESSAGES("spooled messages"),
+    /** What gRPC holds in direct buffers for streams whose services have stopped reading. */
+    UNREAD_REQUESTS("unread requests");
 
     private final String label;
 
@@ -208,7 +210,7 @@ public final class RequestMemory {
             case SMALL_RESPONSES -> new MemoryPool(kind.label(), state.limit(), timeout);
             case REPLICAS -> new MemoryPool(kind.label(), state.limit() / 3 * 2, timeout);
             case WATCH_MESSAGES -> new MemoryPool(kind.label(), bytes / 2, timeout);
-            case ARRIVING_MESSAGES, SPOOLED_MESSAGES ->
+            case ARRIVING_MESSAGES, SPOOLED_MESSAGES, UNREAD_REQUESTS ->
               new MemoryPool(kind.label(), bytes / 4, timeout);
           });
     }
@@ -232,6 +234,7 @@ public final class RequestMemory {
               OPEN_CALLS,
               CONNECTIONS,
               SMALL_RESPONSES,
+              UNREAD_REQUESTS,
               REPLICAS -> pool.lastingShare();
         }));
   }

@@ -8,6 +8,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Lets a service close the connection of a call. gRPC can end a call whose client does not read,
@@ -22,6 +26,30 @@ public final class ClientConnection {
       Context.keyWithDefault("quorate-close-connection", () -> {});
 
   private static final Context.Key<String> ADDRESS = Context.keyWithDefault("quorate-client", "");
+
+  /** Stands for an account in the headers of an in-process call. It has no bytes. */
+  private static final class AccountHeader extends ByteArrayInputStream {
+    private final Optional<ConnectionAccount> account;
+
+    AccountHeader(Optional<ConnectionAccount> account) {
+      super(new byte[0]);
+      this.account = account;
+    }
+  }
+
+  /** The connection of a JSON call. A client that sends this header names none. */
+  static final Metadata.Key<Optional<ConnectionAccount>> JSON_ACCOUNT =
+      Metadata.Key.of("quorate-connection-bin", new Metadata.BinaryStreamMarshaller<>() {
+        @Override
+        public InputStream toStream(Optional<ConnectionAccount> account) {
+          return new AccountHeader(account);
+        }
+
+        @Override
+        public Optional<ConnectionAccount> parseStream(InputStream value) {
+          return value instanceof AccountHeader own ? own.account : Optional.empty();
+        }
+      });
 
   private ClientConnection() {}
 
@@ -53,9 +81,11 @@ public final class ClientConnection {
    * Charges the connection of a call to a namespace, unless another one pays for it. Returns false,
    * and closes the connection, if the namespace has too many. Thread-safe.
    */
-  public static boolean chargeTo(ServerCall<?, ?> call, int namespace) {
-    ConnectionAccount account = call.getAttributes().get(ACCOUNT);
-    return account == null || account.assignTo(namespace);
+  public static boolean chargeTo(ServerCall<?, ?> call, Metadata headers, int namespace) {
+    return Optional.ofNullable(call.getAttributes().get(ACCOUNT))
+        .or(() -> Objects.requireNonNullElse(headers.get(JSON_ACCOUNT), Optional.empty()))
+        .map(account -> account.assignTo(namespace))
+        .orElse(true);
   }
 
   /** Makes {@link #closer} available to the calls of a service. */

@@ -58,6 +58,12 @@ final class ConnectionAccount {
         channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
   }
 
+  /** Returns the account of a connection, or of the connection of an HTTP/2 request. */
+  static Optional<ConnectionAccount> of(Channel channel) {
+    Channel connection = channel instanceof Http2RequestChannel ? channel.parent() : channel;
+    return Optional.ofNullable(connection.attr(KEY).get());
+  }
+
   String address() {
     return address;
   }
@@ -65,6 +71,11 @@ final class ConnectionAccount {
   /** Returns the accounts that pay for the connection now. The port must have some. */
   RequestMemory memory() {
     return Objects.requireNonNull(memory);
+  }
+
+  /** Returns the accounts of the tenant that pays for the connection, if one does. */
+  Optional<RequestMemory> tenant() {
+    return Optional.ofNullable(memory).filter(RequestMemory::isOfTenant);
   }
 
   /** Counts the connection until it is closed. Returns false if the caller must close it now. */
@@ -168,6 +179,9 @@ final class ConnectionAccount {
   synchronized boolean tryAddCall() {
     if (owner == null) {
       return false;
+    }
+    if (memory == null) {
+      return true;
     }
     setUnused(false);
     MemoryPool account = memory().pool(State.OPEN_CALLS);

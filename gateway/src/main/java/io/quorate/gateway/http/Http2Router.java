@@ -124,7 +124,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
     } else if (isGrpc(headers)) {
       headers.add(STREAM_ID_HEADER, AsciiString.of(Integer.toString(stream)));
       super.onHeadersRead(ctx, stream, headers, dependency, weight, exclusive, padding, last);
-    } else if (requests.size() >= REQUESTS_MAX) {
+    } else if (requests.size() >= REQUESTS_MAX || !tryCharge()) {
       reset(stream, Http2Error.REFUSED_STREAM);
     } else if (headers.path() == null || headers.method() == null) {
       reset(stream, Http2Error.PROTOCOL_ERROR);
@@ -135,6 +135,11 @@ final class Http2Router extends Http2FrameListenerDecorator {
       ChannelFutures.ignore(connection.eventLoop().register(request));
       request.receive(headers, last);
     }
+  }
+
+  /** A request counts as an open call. {@link OpenCallLimit} releases it with its stream. */
+  private boolean tryCharge() {
+    return ConnectionAccount.of(connection).map(ConnectionAccount::tryAddCall).orElse(true);
   }
 
   private static boolean isGrpc(Http2Headers headers) {

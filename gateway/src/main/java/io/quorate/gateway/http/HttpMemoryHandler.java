@@ -26,31 +26,46 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts for the memory of the bodies of one HTTP connection: requests from their first byte
- * until the response, responses and WebSocket frames until they are written. Owned by its
- * connection and runs on its event loop.
+ * until the response, responses and WebSocket frames until they are written. On a shared port they
+ * are charged to the connection's tenant, as soon as it has one. Owned by its connection and runs
+ * on its event loop.
  */
 final class HttpMemoryHandler extends ChannelDuplexHandler {
-  private final RequestMemory memory;
-  private final MemoryPool requests;
-  private final MemoryPool responseMemory;
-  /** Sizes of the requests without a response, in their order. */
-  private final Deque<Long> pendingRequests = new ArrayDeque<>();
-  /** Size of the request that is being received. */
+  private record Charge(MemoryPool account, long bytes) {
+    void release() {
+      account.release(bytes);
+    }
+  }
+
+  private final RequestMemory ofPort;
+  /** The requests without a response, in their order. */
+  private final Deque<Charge> pendingRequests = new ArrayDeque<>();
+  /** Account and size of the request that is being received. */
+  private MemoryPool requests;
+
   private long arriving;
 
   private boolean refused;
   private @Nullable UnreadAnswerTimeout unread;
 
   HttpMemoryHandler(RequestMemory memory) {
-    this.memory = memory;
+    this.ofPort = memory;
     this.requests = memory.pool(Part.CALLS);
-    this.responseMemory = memory.pool(Part.ANSWERS);
+  }
+
+  private RequestMemory memory(ChannelHandlerContext ctx) {
+    return ConnectionAccount.of(ctx.channel())
+        .flatMap(ConnectionAccount::tenant)
+        .orElse(ofPort);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (message instanceof HttpContent content && !refused) {
       int bytes = content.content().readableBytes();
+      if (arriving == 0) {
+        requests = memory(ctx).pool(Part.CALLS);
+      }
       if (requests.tryReserve(bytes)) {
         arriving += bytes;
       } else {
@@ -62,7 +77,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
       return;
     }
     if (message instanceof LastHttpContent) {
-      pendingRequests.add(arriving);
+      pendingRequests.add(new Charge(requests, arriving));
       arriving = 0;
     }
     ctx.fireChannelRead(message);
@@ -83,6 +98,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     ChannelPromise written = promise;
     if (message instanceof ByteBufHolder content && content.content().isReadable()) {
       int bytes = content.content().readableBytes();
+      MemoryPool responseMemory = memory(ctx).pool(Part.ANSWERS);
       responseMemory.add(bytes);
       written = promise.unvoid();
       ChannelFutures.ignore(written.addListener(done -> responseMemory.release(bytes)));
@@ -90,7 +106,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     boolean informs = message instanceof HttpResponse response
         && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
     if (message instanceof LastHttpContent && !informs && !pendingRequests.isEmpty()) {
-      requests.release(pendingRequests.remove());
+      pendingRequests.remove().release();
     }
     ChannelFutures.ignore(ctx.write(message, written));
   }
@@ -102,10 +118,12 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
       unread = null;
     }
     if (!ctx.channel().isWritable()) {
+      RequestMemory memory = memory(ctx);
       unread = UnreadAnswerTimeout.start(
           0,
           memory.maxWait(),
-          () -> responseMemory.isContended() || memory.pool(Part.RANGES).isContended(),
+          () -> memory.pool(Part.ANSWERS).isContended()
+              || memory.pool(Part.RANGES).isContended(),
           () -> {
             ChannelFutures.ignore(ctx.close());
           });
@@ -118,7 +136,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     if (unread != null) {
       unread.close();
     }
-    pendingRequests.forEach(requests::release);
+    pendingRequests.forEach(Charge::release);
     pendingRequests.clear();
     requests.release(arriving);
     arriving = 0;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the bytes of one call to gRPC, which holds each message until it is complete. A large
- * message passes when its memory is reserved, and waits in the spool until then (decision 53).
+ * message passes when its memory is reserved, and waits in the spool until then (decision 53). So
+ * do the messages of a stream whose service has stopped reading, beyond its {@link UnreadRequests}.
  * Owned by an {@link InboundStreams}, and confined to the connection's event loop.
  */
 final class InboundStream {
@@ -33,12 +34,20 @@ final class InboundStream {
 
   private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
+  /** gRPC does not report when a service reads again. The checks slow down while it does not. */
+  private static final long FIRST_CHECK_MILLIS = 2;
+
+  private static final long MAX_CHECK_MILLIS = 500;
+
   /** The HTTP/2 stream of the call. */
   interface Transport {
     ByteBuf allocate(int bytes);
 
     /** Passes bytes to gRPC. The caller still owns the buffer. */
     void deliver(ByteBuf data, boolean last);
+
+    /** Returns how many of the received bytes gRPC has not read, whether delivered or not. */
+    int unconsumedBytes();
 
     /** Lets the client send a message of this size before gRPC has read any of it. */
     void widenWindow(long messageBytes);
@@ -54,6 +63,13 @@ final class InboundStream {
   private final ScheduledExecutorService loop;
   private final RequestMemory memory;
   private final MemoryPool spooled;
+
+  private final UnreadRequests unread;
+
+  /** Received bytes that were not delivered yet. */
+  private long withheld;
+
+  private @Nullable Future<?> check;
 
   private int prefixRead;
 
@@ -89,12 +105,14 @@ final class InboundStream {
     this.loop = loop;
     this.memory = memory;
     this.spooled = spooled;
+    this.unread = new UnreadRequests(memory.pool(State.UNREAD_REQUESTS));
   }
 
   /** Takes a DATA frame. The caller still owns the buffer. */
   void receive(ByteBuf data, boolean last) {
     ended = last;
-    if (backlog == null && !closed) {
+    withheld += data.readableBytes();
+    if (backlog == null && !closed && (unread.admitsMore() || !data.isReadable())) {
       pass(data, last);
     }
     if (data.isReadable() && !closed) {
@@ -123,15 +141,36 @@ final class InboundStream {
       }
     }
     int length = data.readerIndex() - start;
-    // gRPC keeps the parts of an incomplete message, and a slice would keep the frames of other
-    // calls too.
-    ByteBuf passed = prefixRead == 0
+    withheld -= length;
+    // gRPC keeps unread messages and the parts of an incomplete one, and a slice would keep the
+    // frames of other calls too.
+    ByteBuf passed = prefixRead == 0 && unread.isEmpty()
         ? data.retainedSlice(start, length)
         : transport.allocate(length).writeBytes(data, start, length);
     try {
       transport.deliver(passed, last && !data.isReadable());
     } finally {
       passed.release();
+    }
+    chargeUnread(length, FIRST_CHECK_MILLIS);
+  }
+
+  private void chargeUnread(int passed, long checkMillis) {
+    if (closed) {
+      return;
+    }
+    long bytes = Math.max(0, transport.unconsumedBytes() - withheld);
+    if (!unread.update(bytes, passed, /* reserved= */ admitted && held != null)) {
+      refuse();
+    } else if (unread.isCharged() && check == null) {
+      check = loop.schedule(
+          () -> {
+            check = null;
+            chargeUnread(0, Math.min(MAX_CHECK_MILLIS, 2 * checkMillis));
+            proceed();
+          },
+          checkMillis,
+          TimeUnit.MILLISECONDS);
     }
   }
 
@@ -175,7 +214,13 @@ final class InboundStream {
     if (queue == null || busy || closed) {
       return;
     }
-    if (prefixRead < PREFIX_BYTES || admitted) {
+    if (!unread.admitsMore()) {
+      if (held != null && slowSender == null) {
+        // The message keeps its reservation for as long as the service does not read.
+        slowSender = UnreadAnswerTimeout.start(
+            remaining, memory.maxWait(), spooled::isContended, transport::disconnect);
+      }
+    } else if (prefixRead < PREFIX_BYTES || admitted) {
       busy = true;
       Futures.onComplete(queue.peek(), loop, (bytes, failure) -> onRead(queue, bytes));
     } else if (queue.size() >= remaining || ended) {
@@ -249,6 +294,10 @@ final class InboundStream {
     closed = true;
     stopTimeout();
     release();
+    unread.release();
+    if (check != null) {
+      check.cancel(/* mayInterruptIfRunning= */ false);
+    }
     if (expiry != null) {
       expiry.cancel(/* mayInterruptIfRunning= */ false);
     }

@@ -93,6 +93,11 @@ final class InboundStreams extends Http2FrameListenerDecorator {
       }
     }
 
+    @Override
+    public int unconsumedBytes() {
+      return grpc.decoder().flowController().unconsumedBytes(stream);
+    }
+
     /** Netty renews a window when half of it is read, so only the other half is certain. */
     @Override
     public void widenWindow(long messageBytes) {

@@ -105,6 +105,7 @@ final class JsonCall {
         .timeout()
         .map(time -> CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS))
         .orElse(CallOptions.DEFAULT);
+    headers.metadata().put(ClientConnection.JSON_ACCOUNT, ConnectionAccount.of(http.channel()));
     ClientCall<Message, Object> started = services.newCall(method, options);
     call = started;
     started.start(new Listener(onReady), headers.metadata());

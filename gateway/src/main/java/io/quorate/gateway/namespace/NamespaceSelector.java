@@ -145,7 +145,7 @@ public final class NamespaceSelector {
       }
       if (selection.namespace() != NamespaceKeys.DEFAULT
           && !selection.isByOperator()
-          && !ClientConnection.chargeTo(call, selection.namespace())) {
+          && !ClientConnection.chargeTo(call, headers, selection.namespace())) {
         return refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
       }
       boolean unchanged = port == 0 && selection.equals(Selection.current());

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,12 +46,40 @@ class InboundStreamTest {
     final CompletableFuture<String> outcome = new CompletableFuture<>();
     final InboundStream stream;
 
+    // Confined to the loop.
+    private int sent;
+    private int consumed;
+    private boolean reading = true;
+
     Call(RequestMemory memory) {
       stream = new InboundStream(this, loop, memory, memory.pool(State.SPOOLED_MESSAGES));
     }
 
     void send(ByteBuf frame, boolean last) {
-      var unused = loop.submit(() -> stream.receive(frame, last)).syncUninterruptibly();
+      onLoop(() -> {
+        sent += frame.readableBytes();
+        stream.receive(frame, last);
+      });
+    }
+
+    void setReading(boolean reads) {
+      onLoop(() -> {
+        reading = reads;
+        consume();
+      });
+    }
+
+    private void consume() {
+      consumed = reading ? received.size() : consumed;
+    }
+
+    private void onLoop(Runnable task) {
+      var unused = loop.submit(task).syncUninterruptibly();
+    }
+
+    @Override
+    public int unconsumedBytes() {
+      return sent - consumed;
     }
 
     @Override
@@ -61,6 +90,7 @@ class InboundStreamTest {
     @Override
     public void deliver(ByteBuf data, boolean last) {
       received.writeBytes(ByteBufUtil.getBytes(data));
+      consume();
       if (last) {
         outcome.complete("ended");
         stream.close();
@@ -100,6 +130,7 @@ class InboundStreamTest {
     Awaitility.await().pollInterval(Duration.ofMillis(1)).atMost(TIMEOUT).untilAsserted(() -> {
       assertThat(memory.pool(State.ARRIVING_MESSAGES).free()).isEqualTo(free);
       assertThat(memory.pool(State.SPOOLED_MESSAGES).used()).isZero();
+      assertThat(memory.pool(State.UNREAD_REQUESTS).used()).isZero();
       assertThat(memory.spool().used()).isZero();
     });
   }
@@ -110,6 +141,9 @@ class InboundStreamTest {
       Random random = new Random(seed);
       long free = random.nextInt(3) * 100_000L;
       RequestMemory memory = memory(free, 1 << 30, TIMEOUT);
+      MemoryPool unread = memory.pool(State.UNREAD_REQUESTS);
+      long ofOthers = random.nextInt(2) * unread.limit() / 2;
+      unread.add(ofOthers);
       Map<Call, ByteBuf> sent = new LinkedHashMap<>();
       for (int call = 0; call < 4; call++) {
         ByteBuf messages = Unpooled.buffer();
@@ -127,12 +161,16 @@ class InboundStreamTest {
         ByteBuf frame = rest.readSlice(
             Math.min(rest.readableBytes(), random.nextInt(random.nextBoolean() ? 7 : 30_000)));
         boolean last = !rest.isReadable() && random.nextBoolean();
+        if (random.nextInt(8) == 0) {
+          call.setReading(random.nextBoolean());
+        }
         call.send(frame, last);
         if (last) {
           open.remove(call);
         }
       }
       for (Map.Entry<Call, ByteBuf> each : sent.entrySet()) {
+        each.getKey().setReading(true);
         assertThat(each.getKey().outcome)
             .as("seed %d", seed)
             .succeedsWithin(TIMEOUT)
@@ -141,8 +179,54 @@ class InboundStreamTest {
             .as("seed %d", seed)
             .isEqualTo(each.getValue().readerIndex(0));
       }
+      unread.release(ofOthers);
       assertReleased(memory, free);
     }
+  }
+
+  @Test
+  void requestsThatTheServiceDoesNotReadWaitOnDiskBeyondHalfOfTheirAccount() {
+    RequestMemory memory = memory(0, 1 << 30, TIMEOUT);
+    MemoryPool unread = memory.pool(State.UNREAD_REQUESTS);
+    Call call = new Call(memory);
+    call.setReading(false);
+    int frames = 2_000;
+    for (int i = 1; i <= frames; i++) {
+      call.send(message(3_995, new Random(i)), /* last= */ i == frames);
+    }
+
+    assertThat(unread.used()).isBetween(unread.limit() / 2, unread.limit() / 2 + 5_000);
+    assertThat((long) call.received.size()).isLessThan(unread.used());
+
+    call.setReading(true);
+    assertThat(call.outcome).succeedsWithin(TIMEOUT).isEqualTo("ended");
+    assertThat(call.received.size()).isEqualTo(4_000 * frames);
+    assertReleased(memory, 0);
+  }
+
+  @Test
+  void streamsThatStopReadingAreRefusedBeyondTheShareOfTheirTenant() {
+    RequestMemory memory = memory(0, 1 << 30, TIMEOUT);
+    MemoryPool unread = memory.pool(State.UNREAD_REQUESTS);
+    List<Call> ofTenant =
+        Stream.generate(() -> unreadFrame(memory.of(1))).limit(400).toList();
+    Call ofNeighbour = unreadFrame(memory.of(2));
+
+    assertThat(ofTenant.get(0).outcome).isNotDone();
+    assertThat(ofTenant.get(399).outcome).isCompletedWithValue("refused");
+    assertThat(ofNeighbour.outcome).isNotDone();
+    assertThat(unread.used()).isLessThan(unread.limit() / 4 * 3);
+
+    ofTenant.forEach(call -> loop.execute(call.stream::close));
+    ofNeighbour.setReading(true);
+    assertReleased(memory, 0);
+  }
+
+  private Call unreadFrame(RequestMemory memory) {
+    Call call = new Call(memory);
+    call.setReading(false);
+    call.send(message(16_000, new Random(1)), /* last= */ false);
+    return call;
   }
 
   @Test
