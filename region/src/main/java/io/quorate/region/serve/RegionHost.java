@@ -1,11 +1,13 @@
 package io.quorate.region.serve;
 
 import io.quorate.admission.BackgroundPacer;
+import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionError;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.Response;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.LogException;
@@ -331,6 +333,11 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return counters()
         .map(RegionCounters::keys)
         .orElseGet(() -> measure(Long.MAX_VALUE).keys());
+  }
+
+  /** Returns whether the namespace's share of this store's memory has room for a split. */
+  public boolean hasMemoryForSplit(List<Bytes> keys) {
+    return machine.store().memory().admitsSplit(NamespaceKeys.of(descriptor().range()), keys);
   }
 
   /** Returns the load of this replica since the last call. */

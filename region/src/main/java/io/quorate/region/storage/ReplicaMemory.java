@@ -6,6 +6,7 @@ import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.State;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.cache.NewestCache;
@@ -14,6 +15,7 @@ import io.quorate.region.transaction.LockMemory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -106,6 +108,21 @@ public final class ReplicaMemory {
     return accounts.of(namespace).pool(State.LEASES).free() >= LEASE_BYTES;
   }
 
+  /**
+   * Returns whether the regions of a split at these keys fit into the namespace's share.
+   * {@code default} has no limit.
+   */
+  public boolean admitsSplit(int namespace, List<Bytes> keys) {
+    // Each key ends one region and starts the next.
+    long bytes = keys.stream().mapToLong(key -> heapBytes(2L * key.length())).sum();
+    MemoryPool share = accounts.of(namespace).pool(State.REPLICAS);
+    if (namespace == NamespaceKeys.DEFAULT || share.free() >= bytes) {
+      return true;
+    }
+    share.refused();
+    return false;
+  }
+
   /** Must be called periodically: followers propose nothing, and watches arrive on other paths. */
   public void update(long now) {
     measureLeases(now);
@@ -121,8 +138,11 @@ public final class ReplicaMemory {
 
   private static long heapBytes(RegionStore replica) {
     KeyRange range = replica.descriptor().range();
-    return REPLICA_BYTES
-        + (long) BORDER_COPIES * (range.start().length() + range.end().length());
+    return heapBytes((long) range.start().length() + range.end().length());
+  }
+
+  private static long heapBytes(long borderBytes) {
+    return REPLICA_BYTES + BORDER_COPIES * borderBytes;
   }
 
   private void measureLeases(long now) {

@@ -49,6 +49,12 @@ public final class SplitLoop implements AutoCloseable {
   /** A store that PD has not heard from for this long takes no load. */
   private static final long MAX_SILENCE_MILLIS = 10_000;
 
+  /** A region whose borders are at most so long takes little memory compared with its data. */
+  private static final int SHORT_KEY_BYTES = 4 << 10;
+
+  /** Time until a region is scanned again whose split has found no memory. */
+  private static final long POSTPONE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   /** Reason of the only splits that may cross the boundary of a namespace. */
   private static final String NAMESPACE = "new namespace";
 
@@ -72,6 +78,7 @@ public final class SplitLoop implements AutoCloseable {
 
   // Confined to the thread.
   private final Map<RegionId, Long> busyAt = new HashMap<>();
+  private final Map<RegionId, Long> postponedAt = new HashMap<>();
   private long loadCheckedAt;
 
   /** @param busyRegions receives the load of the led regions */
@@ -91,6 +98,7 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   private void checkSizes() {
+    postponedAt.values().removeIf(at -> System.nanoTime() - at >= POSTPONE_NANOS);
 
     Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : engine.led()) {
@@ -107,7 +115,7 @@ public final class SplitLoop implements AutoCloseable {
       }
       SplitLimits limits =
           config.limits().grownFor(replicasPerStore.get() / now.peers().size());
-      if (isTooLarge(region, limits)) {
+      if (isTooLarge(region, limits) && !postponedAt.containsKey(now.id())) {
         splitBySize(region, now.epoch(), limits);
       }
     }
@@ -128,6 +136,15 @@ public final class SplitLoop implements AutoCloseable {
       // The last key has most of the data, or the scan has ended early. Without a split, every
       // check would scan again.
       keys = SplitKeys.middle(size).stream().toList();
+    }
+    // Splits at short keys always pass, since they keep regions small enough to be moved.
+    if (keys.stream().anyMatch(key -> key.length() > SHORT_KEY_BYTES)
+        && !region.hasMemoryForSplit(keys)) {
+      LOG.warn(
+          "region not split, its long keys exceed the namespace's memory for replicas; raise --memory: region={}",
+          region.descriptor().id());
+      postponedAt.put(region.descriptor().id(), System.nanoTime());
+      return;
     }
     split(region, epoch, keys, "size " + size.bytes() + " B, " + size.keys() + " keys");
   }

@@ -332,7 +332,11 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     addSize(region, heartbeat);
     addSplitRegions(region, heartbeat);
     BusyRegions.Report busy = busyRegions.report(region.descriptor());
-    heartbeat.setLoadSplitKey(busy.splitKey().toByteString()).setAtLoadLimit(busy.atLimit());
+    heartbeat.setAtLoadLimit(busy.atLimit());
+    // Without a key, PD does not split the region by its load.
+    if (!busy.splitKey().isEmpty() && region.hasMemoryForSplit(List.of(busy.splitKey()))) {
+      heartbeat.setLoadSplitKey(busy.splitKey().toByteString());
+    }
     ReplicaHealth replicas = region.health();
     heartbeat.addAllDownReplicas(replicas.down()).addAllPendingReplicas(replicas.pending());
     health.put(region.descriptor().id(), replicas);
