@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
+import io.grpc.Deadline;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.BlockingWatch;
@@ -31,8 +33,16 @@ import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.MaintenanceGrpc;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.proto.etcd.election.CampaignRequest;
+import io.quorate.proto.etcd.election.ElectionGrpc;
+import io.quorate.proto.etcd.election.LeaderKey;
+import io.quorate.proto.etcd.election.ProclaimRequest;
+import io.quorate.proto.etcd.election.ResignRequest;
+import io.quorate.proto.etcd.lock.LockGrpc;
+import io.quorate.proto.etcd.lock.LockRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,6 +52,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -350,6 +362,62 @@ class NamespaceIT {
     assertThat(slow.blocking().get(A).orElseThrow().version()).isEqualTo(65);
     eventually().until(() -> slow.placement().history().show().join().getCompacted() > first);
     assertThat(blog.placement().history().show().join().getCompacted()).isLessThan(first);
+  }
+
+  @Test
+  void theRateLimitsStreamsLocksAndElectionsButNoRelease() throws Exception {
+    QuorateClient client = cluster.create("limited", settings());
+    Channel etcd = NamespaceCluster.with(
+        cluster.login("limited/root"), cluster.channel(cluster.processes.storeAddress(1)));
+    client.blocking().put(Z, Bytes.wrap(new byte[1 << 20]));
+    long lease = client.blocking().leases().grant(3600).id();
+    CampaignRequest.Builder campaign = CampaignRequest.newBuilder().setLease(lease);
+    LeaderKey leader = ElectionGrpc.newBlockingStub(etcd)
+        .campaign(campaign.setName(utf8("won").toByteString()).build())
+        .getLeader();
+    List<Consumer<Deadline>> calls = List.of(
+        until -> KVGrpc.newBlockingStub(etcd)
+            .withDeadline(until)
+            .rangeStream(RangeRequest.newBuilder().setKey(A.toByteString()).build())
+            .next(),
+        until -> LockGrpc.newBlockingStub(etcd)
+            .withDeadline(until)
+            .lock(LockRequest.newBuilder()
+                .setName(A.toByteString())
+                .setLease(lease)
+                .build()),
+        until -> ElectionGrpc.newBlockingStub(etcd)
+            .withDeadline(until)
+            .campaign(campaign.setName(utf8("open").toByteString()).build()),
+        until -> ElectionGrpc.newBlockingStub(etcd)
+            .withDeadline(until)
+            .proclaim(ProclaimRequest.newBuilder().setLeader(leader).build()));
+    calls.forEach(call -> call.accept(Deadline.after(TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
+
+    operator.namespaces().set("limited", settings().setRate(1).build()).join();
+    // The first response under the new rate takes the tokens of four minutes.
+    RangeRequest large = RangeRequest.newBuilder().setKey(Z.toByteString()).build();
+    eventually().untilAsserted(() -> {
+      isDelayed(until -> KVGrpc.newBlockingStub(etcd).withDeadline(until).range(large));
+      assertThat(calls).allMatch(NamespaceIT::isDelayed);
+    });
+
+    assertThat(ElectionGrpc.newBlockingStub(etcd)
+            .withDeadlineAfter(TIMEOUT)
+            .resign(ResignRequest.newBuilder().setLeader(leader).build())
+            .hasHeader())
+        .isTrue();
+  }
+
+  private static boolean isDelayed(Consumer<Deadline> call) {
+    try {
+      call.accept(Deadline.after(1, TimeUnit.SECONDS));
+      return false;
+    } catch (StatusRuntimeException e) {
+      assertThat(e.getStatus().getCode())
+          .isIn(Status.Code.DEADLINE_EXCEEDED, Status.Code.RESOURCE_EXHAUSTED);
+      return true;
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 final class MeasuredServer implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NAME = "server";
-  private static final String ACCOUNTS = "quorate_(request_memory_used|pd_auth_memory)_bytes.*";
+  private static final String ACCOUNTS =
+      "quorate_(request_memory_used|pd_auth_memory|pd_barrier_memory)_bytes.*";
 
   /**
    * The memory after a full collection.
@@ -39,11 +41,8 @@ final class MeasuredServer implements AutoCloseable {
   }
 
   /** Starts the server with this much memory. */
-  void start(long memory) {
-
-    processes.start(
-        NAME,
-        MemoryBudget.ofStore(memory),
+  void start(long memory, String... options) {
+    List<String> arguments = new ArrayList<>(List.of(
         "server",
         "run",
         "--name=" + NAME,
@@ -52,7 +51,9 @@ final class MeasuredServer implements AutoCloseable {
         "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
         "--initial-advertise-peer-urls=http://127.0.0.1:" + (port + 1),
         "--metrics-listen=127.0.0.1:" + (port + 2),
-        "--cache-bytes=0");
+        "--cache-bytes=0"));
+    arguments.addAll(List.of(options));
+    processes.start(NAME, MemoryBudget.ofStore(memory), arguments.toArray(String[]::new));
     await()
         .atMost(TIMEOUT)
         .failFast(processes::assertAllAlive)
@@ -61,9 +62,9 @@ final class MeasuredServer implements AutoCloseable {
   }
 
   /** Kills the server, and starts it again. */
-  void restart(long memory) {
+  void restart(long memory, String... options) {
     processes.kill(NAME);
-    start(memory);
+    start(memory, options);
   }
 
   int port() {

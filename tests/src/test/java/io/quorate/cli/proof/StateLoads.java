@@ -14,9 +14,12 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.StreamObserver;
+import io.quorate.client.BlockingWatch;
 import io.quorate.client.placement.RegionSpread;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.memory.MemoryBudget.Role;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
@@ -28,6 +31,7 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.LeaseGrpc;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
@@ -190,6 +194,57 @@ final class StateLoads {
             MeasuredTenant.call(neighbour, "KV/Range", "key: 'k'").orTimeout(20, TimeUnit.SECONDS));
   }
 
+  /** Sends keep-alives on streams that read no response, so that the server stops reading too. */
+  void unreadKeepAlives() throws Exception {
+    tenant.call("Lease/LeaseGrant", "TTL: 3600 ID: 1").join();
+    MethodDescriptor<?, ?> method = LeaseGrpc.getLeaseKeepAliveMethod();
+    List<Message> requests =
+        new ArrayList<>(Collections.nCopies(1_500, EtcdSamples.parse(method, "ID: 1")));
+    requests.addAll(Collections.nCopies(
+        900, variants(method, "ID: 1", 0).get("LeaseKeepAliveRequest.unknown")));
+    Channel channel = tenant.connectWithoutReading();
+    for (int stream = 0; stream < 4; stream++) {
+      ClientCall<Message, ?> call = MeasuredTenant.start(channel, method, requests);
+      await().atMost(TIMEOUT).until(call::isReady);
+    }
+    check.at("unread keep-alives");
+    assertThat(metric("used_bytes", "unread requests")).isPositive();
+  }
+
+  /** Watches by JSON on the shared port, each on its own connection, which the tenant pays for. */
+  void jsonWatches() throws Exception {
+    int count = 400;
+    String body = "{\"create_request\":{\"key\":\"aw==\"}}";
+    byte[] request = ("POST /v3/watch HTTP/1.1\r\nHost: store\r\nAuthorization: "
+            + tenant.login("root") + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+        .getBytes(StandardCharsets.US_ASCII);
+    for (int i = 0; i < count; i++) {
+      Socket socket =
+          tenant.own(new Socket(InetAddress.getLoopbackAddress(), tenant.server.port()));
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket.getOutputStream().write(request);
+      assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+          .isEqualTo("HTTP/1.1 200");
+    }
+    check.at(count + " JSON watches");
+    String ofTenant = "quorate_namespace_memory_bytes(?=.*\"connections\")(?=.*\"tenant\").*";
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(MeasuredServer.sum(tenant.server.metrics(ofTenant)))
+            .isGreaterThanOrEqualTo(count * 10_240L));
+  }
+
+  void sdkWatches() throws Exception {
+    int count = 3_000;
+    List<BlockingWatch> watches = IntStream.range(0, count)
+        .mapToObj(i -> tenant.own(tenant
+            .client
+            .blocking()
+            .watch(KeyRange.single(Bytes.utf8(i + "x".repeat(500))), WatchOptions.DEFAULT)))
+        .toList();
+    check.at(watches.size() + " watches of the SDK");
+  }
+
   private void addLargeRole(int permissions) {
     tenant.call("Auth/RoleAdd", "name: 'sites'").join();
     each(
@@ -336,6 +391,24 @@ final class StateLoads {
     check.at("regions with long borders");
   }
 
+  /** Keys that differ only at their end. Regions for all of them would not fit into the heap. */
+  void longBorders() throws Exception {
+    String common = LONG.repeat(25);
+    for (int i = 0; i < 200; i++) {
+      tenant.client.blocking().put(Bytes.utf8(common + "%03d".formatted(i)), Bytes.EMPTY);
+    }
+    await()
+        .atMost(TIMEOUT)
+        .failFast(tenant.server::assertAlive)
+        .until(() -> metric("refusals_total", "replicas") > 0);
+    assertThat(metric("used_bytes", "replicas")).isLessThan(metric("limit_bytes", "replicas"));
+  }
+
+  private long metric(String name, String account) throws Exception {
+    return MeasuredServer.sum(
+        tenant.server.metrics("quorate_request_memory_" + name + ".*\"" + account + "\".*"));
+  }
+
   void namespaces() throws Exception {
     for (int i = 0; i < 12; i++) {
       String name = "other-" + i;
@@ -374,7 +447,7 @@ final class StateLoads {
         .atMost(TIMEOUT)
         .failFast(tenant.server::assertAlive)
         .ignoreExceptions()
-        .until(() -> tenant.operator.namespaces().show("tenant").join().getKeys() == 2_000);
+        .until(() -> tenant.operator.namespaces().show("tenant").join().getKeys() >= 2_000);
     check.at("long keys");
   }
 

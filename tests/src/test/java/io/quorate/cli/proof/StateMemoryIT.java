@@ -82,6 +82,9 @@ class StateMemoryIT {
         new Row("watches", true, true, loads -> loads.watches(4_000, /* ofTenant= */ true)),
         new Row("unread creations", true, false, StateLoads::unreadCreations),
         new Row("unread gets", true, false, StateLoads::unreadGets),
+        new Row("unread keep-alives", true, false, StateLoads::unreadKeepAlives),
+        new Row("JSON watches", true, true, StateLoads::jsonWatches),
+        new Row("SDK watches", false, true, StateLoads::sdkWatches),
         new Row("changes of users", true, false, StateLoads::watchesBetweenChangesOfUsers),
         new Row("users", false, true, StateLoads::usersAndRoles),
         new Row("locks", true, true, StateLoads::locks),
@@ -137,6 +140,16 @@ class StateMemoryIT {
     }
     theAccountsFollowTheMemory(
         new Row("capacity", false, true, loads -> loads.watches(25_000, /* ofTenant= */ false)));
+  }
+
+  @Order(3)
+  @Test
+  void aTenantsRegionsSplitAtLongKeysOnlyWithinItsShare() throws Exception {
+    assumeTrue(isSelected("long borders", /* inEveryBuild= */ false));
+    server.restart(Role.STORE.leastBytes(), "--region-split-size=1MiB");
+    try (MeasuredTenant tenant = new MeasuredTenant(server, operator)) {
+      new StateLoads(tenant, moment -> {}).longBorders();
+    }
   }
 
   private static void compare(Row row, String moment, Use before) {
