@@ -10,7 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs new seeds of the model test for {@code -Dmodel.minutes}. Runs only if it is selected by
- * name.
+ * name. While rare paths are missing after a third of the time, it takes only seeds that lead to
+ * one.
  */
 class ModelSoak {
   @TempDir
@@ -19,10 +20,15 @@ class ModelSoak {
   @Test
   void aLongRunReachesEveryRarePath() {
     Coverage coverage = new Coverage();
-    long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("model.minutes", 60));
+    long nanos = TimeUnit.MINUTES.toNanos(Long.getLong("model.minutes", 60));
+    long start = System.nanoTime();
     for (long seed = Long.getLong("seeds.from", System.currentTimeMillis());
-        System.nanoTime() - endNanos < 0;
+        System.nanoTime() - start < nanos;
         seed++) {
+      if (System.nanoTime() - start > nanos / 3
+          && coverage.gainsNothingFrom(Scenario.features(seed))) {
+        continue;
+      }
       Path files = directory.resolve(Long.toString(seed));
       Scenario.run(seed, files, coverage);
       TenantScenario.run(seed, files.resolve("tenants"));

@@ -11,6 +11,7 @@ import io.quorate.client.placement.RegionSpread;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.NamespaceStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Random;
@@ -104,6 +105,7 @@ final class Neighbours {
     List<Long> leases = List.of(
         original.leases().grant(3600).id(), original.leases().grant(3600).id());
     leases.forEach(lease -> workload.putUnder(lease, random));
+    dropRemaining();
     cloneAndDrop(random);
     Run.eventually("the regions of dropped namespaces are merged away")
         .until(() -> IntStream.rangeClosed(1, ModelCluster.STORES)
@@ -114,6 +116,14 @@ final class Neighbours {
     workload.putUnder(leases.get(0), random);
     leases.forEach(workload::revoke);
     run.coverage().reached(Coverage.Path.DROPPED_CLONE);
+  }
+
+  /** Drops the neighbours and clones whose life a disturbance has interrupted. */
+  private void dropRemaining() {
+    operator.namespaces().list().join().stream()
+        .map(NamespaceStatus::getInfo)
+        .filter(info -> info.getId() > 1)
+        .forEach(info -> operator.namespaces().drop(info.getName()).join());
   }
 
   void assertUnchanged() {

@@ -64,9 +64,18 @@ final class Scenario {
     this.compacted = run.firstRevision();
   }
 
-  static void run(long seed, Path directory, Coverage coverage) {
+  private static Random random(long seed) {
     // The first numbers of Random are alike for neighbouring seeds.
-    Random random = new Random(new SplittableRandom(seed).nextLong());
+    return new Random(new SplittableRandom(seed).nextLong());
+  }
+
+  /** Returns what the run of a seed switches on. */
+  static Set<Feature> features(long seed) {
+    return Feature.draw(seed, random(seed));
+  }
+
+  static void run(long seed, Path directory, Coverage coverage) {
+    Random random = random(seed);
     Set<Feature> features = Feature.draw(seed, random);
     Origin origin = List.of(Origin.values()).get(random.nextInt(Origin.values().length));
     History history = new History();
