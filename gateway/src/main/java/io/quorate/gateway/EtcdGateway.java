@@ -128,6 +128,9 @@ public final class EtcdGateway implements AutoCloseable {
     ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
     Access access = new Access(
         client, context.key().isPresent(), /* polled= */ namespace == NamespaceKeys.DEFAULT);
+    if (namespace == NamespaceKeys.DEFAULT) {
+      leader.repeat("update of users and roles", access::followChanges);
+    }
 
     RequestMemory memory = requestMemory.of(namespace);
     WaiterQueue line = new WaiterQueue(client, memory.pool(RequestMemory.State.ETCD_WATCHES));

@@ -71,6 +71,20 @@ public final class AuthView {
   }
 
   /**
+   * Returns the rules as of PD's last response to this process, however long ago that was; empty if
+   * they have not been fetched.
+   */
+  public Optional<PermissionChecker> lastKnown() {
+    OracleState known = placement.oracle().newestKnown();
+    if (known.term() != 0 && known.authRevision() == 0) {
+      return Optional.of(new PermissionChecker(AuthImage.EMPTY));
+    }
+    return Optional.ofNullable(held)
+        .map(Held::permissionChecker)
+        .filter(rules -> rules.image().revision() >= known.authRevision());
+  }
+
+  /**
    * Returns rules that are valid for every request that arrived before this call. Fails if PD does
    * not respond.
    */

@@ -2,7 +2,6 @@ package io.quorate.gateway.auth;
 
 import com.google.protobuf.Message;
 import io.quorate.auth.AuthError;
-import io.quorate.auth.AuthImage;
 import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
@@ -12,7 +11,7 @@ import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePages;
 import io.quorate.client.lease.ListedLease;
 import io.quorate.client.placement.AuthView;
-import io.quorate.client.placement.OracleState;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.LeaseLeasesRequest;
@@ -64,32 +63,33 @@ public final class Access {
     return rules.valid().map(CompletableFuture::completedFuture).orElseGet(rules::fresh);
   }
 
+  /** Fetches the users and roles if they have changed, so that they are known when PD is lost. */
+  public void followChanges() {
+    AuthView rules = view;
+    if (rules != null && rules.lastKnown().isEmpty()) {
+      Futures.ignore(rules.fresh());
+    }
+  }
+
   /**
-   * In a cluster that has never had a user or a role, a request that the process can answer by
-   * itself does not wait for a silent PD.
+   * The status and the member list do not wait for a silent PD, but use the last known users. A
+   * serializable range does the same only if there have never been any: it returns data.
    */
   private CompletableFuture<PermissionChecker> withPermissions(AuthView rules, Message request) {
     CompletableFuture<PermissionChecker> current = withPermissions(rules);
-    OracleState known = client.placement().oracle().newestKnown();
-    if (current.isDone()
-        || !polled
-        || known.term() == 0
-        || known.authRevision() > 0
-        || !isLocal(request)) {
+    boolean ofMembers = request instanceof StatusRequest
+        || (request instanceof MemberListRequest list && !list.getLinearizable());
+    boolean local = ofMembers || (request instanceof RangeRequest range && range.getSerializable());
+    if (current.isDone() || !polled || !local) {
       return current;
     }
-    return current
-        .copy()
-        .completeOnTimeout(
-            new PermissionChecker(AuthImage.EMPTY),
-            PLACEMENT_WAIT.toMillis(),
-            TimeUnit.MILLISECONDS);
-  }
-
-  private static boolean isLocal(Message request) {
-    return (request instanceof RangeRequest range && range.getSerializable())
-        || (request instanceof MemberListRequest list && !list.getLinearizable())
-        || request instanceof StatusRequest;
+    return rules
+        .lastKnown()
+        .filter(known -> ofMembers || known.image().revision() == 0)
+        .map(known -> current
+            .exceptionally(failure -> known)
+            .completeOnTimeout(known, PLACEMENT_WAIT.toMillis(), TimeUnit.MILLISECONDS))
+        .orElse(current);
   }
 
   /**

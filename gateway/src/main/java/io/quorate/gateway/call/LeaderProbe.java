@@ -77,6 +77,11 @@ public final class LeaderProbe implements ServerInterceptor, AutoCloseable {
         .every(EVERY.multipliedBy(4));
   }
 
+  /** Runs a task that never blocks twice a second, until the probe is closed. */
+  public void repeat(String name, Runnable task) {
+    thread.task(name, task::run).every(EVERY);
+  }
+
   /**
    * Describes in one line the stores whose keys this process cannot serve, although others can;
    * empty if there are none.
