@@ -188,7 +188,7 @@ final class PlacementNodeAssembly {
    */
   private void startHandovers(PlacementNode node, PlacementGroup group, MemberDiskLoop disks) {
     disks.start(node::leaveLeadershipTo);
-    open.push(new UnreachableLeaderLoop(group.log(), disks, node::moveLeadershipTo));
+    open.push(new UnreachableLeaderLoop(group, disks, node::moveLeadershipTo));
     config
         .scheduleConfig()
         .preferredZones()
@@ -221,8 +221,27 @@ final class PlacementNodeAssembly {
     } else {
       identity.requireOriginalMembers(config);
       port.requireFree();
+      refuseCopy(identity.identity());
     }
     return addresses;
+  }
+
+  /**
+   * A copy and its original could both be elected in one term. This process does not listen yet, so
+   * whatever responds at its address is another one.
+   */
+  private void refuseCopy(Identity own) {
+    Optional<String> original = Stream.of(own.addresses(), config.members())
+        .filter(group -> own.seeded() && group.size() > 1)
+        .flatMap(group -> Stream.ofNullable(group.get(config.memberId())))
+        .distinct()
+        .filter(address -> others.isRunningAt(address, own))
+        .findFirst();
+    if (original.isPresent()) {
+      throw new PlacementStartException("PD member " + config.memberId() + " runs at "
+          + original.get() + ", so " + config.dataDir()
+          + " is a copy. To add a member, start it with a new --id and an empty --data-dir");
+    }
   }
 
   private NamespaceHost namespaces(PlacementGroup group) {

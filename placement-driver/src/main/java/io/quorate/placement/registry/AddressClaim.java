@@ -87,8 +87,8 @@ public sealed interface AddressClaim {
   }
 
   /**
-   * Decides about a registered store. At another address it has either moved, or it is a copy of a
-   * store that runs.
+   * Decides about a registered store. It has restarted or moved, or it is a copy of a store that
+   * runs.
    *
    * @param reported the registered store as the leader lists it
    * @param waited how long ago the store sent its first join request
@@ -99,10 +99,16 @@ public sealed interface AddressClaim {
     Duration silence = Duration.ofMillis(reported.getSilenceMs());
     boolean stopped = reported.getUnresponsive()
         && (reported.hasStats() || silence.compareTo(LATE_HEARTBEATS) >= 0);
-    if (stopped
-        || registered.equals(store.peerAddress())
-        || reported.getStore().getIncarnation() != store.incarnation()) {
+    if (stopped || reported.getStore().getIncarnation() != store.incarnation()) {
       return new Free();
+    } else if (registered.equals(store.peerAddress())) {
+      // A clone of a machine has the address of its original. It is not refused for good, since the
+      // last heartbeats of a restarted store may arrive late.
+      return reported.hasStats() && !reported.getStats().getStopping()
+          ? new Undecided(
+              "store " + store.id() + " still sends heartbeats from " + registered
+                  + ". If this data directory is a copy, start this process with an empty --data-dir and its own addresses")
+          : new Free();
     }
     String holder = "store " + store.id() + " is registered at " + registered;
     return reported.hasStats() && waited.minus(silence).compareTo(LATE_HEARTBEATS) > 0

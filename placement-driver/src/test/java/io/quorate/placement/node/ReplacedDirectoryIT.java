@@ -1,11 +1,13 @@
 package io.quorate.placement.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.model.Protocol;
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +69,26 @@ class ReplacedDirectoryIT {
     await()
         .atMost(TIMEOUT)
         .until(() -> second.health().reason(Condition.NO_LEADER).isEmpty());
+  }
+
+  @Test
+  void copyOfARunningMemberIsRefused() throws IOException {
+    PlacementConfig config = ThreeMembers.in(directory).get(0);
+    start(config);
+    stop(config.memberId());
+    Path copy = directory.resolve("copy");
+    try (Stream<Path> files = Files.walk(config.dataDir())) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(config.dataDir().relativize(file)));
+      }
+    }
+    start(config);
+    PlacementConfig clone = PlacementConfig.defaults(copy)
+        .withMember(config.memberId(), "127.0.0.1:" + FreeBase.port(1), "", config.members());
+
+    assertThatThrownBy(
+            () -> PlacementNode.start(clone, new SimpleMeterRegistry()).close())
+        .hasMessageContaining("is a copy");
   }
 
   private static PlacementConfig atNewestLevel(PlacementConfig config) {

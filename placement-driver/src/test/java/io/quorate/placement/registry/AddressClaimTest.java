@@ -140,8 +140,15 @@ class AddressClaimTest {
         .isInstanceOf(AddressClaim.Undecided.class);
     assertThat(AddressClaim.judgeMove(copy, original.build(), TIMEOUT))
         .isInstanceOf(AddressClaim.Taken.class);
-    assertThat(AddressClaim.judgeMove(store(1, 101, "a:1", "a:2"), original.build(), TIMEOUT))
+    StoreDescriptor same = store(1, 101, "a:1", "a:2");
+    assertThat(AddressClaim.judgeMove(same, original.build(), TIMEOUT))
+        .as("a clone with the same addresses")
+        .isInstanceOf(AddressClaim.Undecided.class);
+    assertThat(AddressClaim.judgeMove(same, original.setUnresponsive(true).build(), Duration.ZERO))
         .as("a restart")
+        .isInstanceOf(AddressClaim.Free.class);
+    assertThat(AddressClaim.judgeMove(same, original.clearStats().build(), Duration.ZERO))
+        .as("a restart of the whole cluster")
         .isInstanceOf(AddressClaim.Free.class);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.placement.node.member;
 
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
+import io.quorate.proto.MemberIncarnation;
 import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementServiceGrpc;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** Requests the state of another PD member, each time on a new connection. Thread-safe. */
 public final class MemberClient {
   private static final long DEADLINE_SECONDS = 5;
+  private static final long ORIGINAL_WAIT_SECONDS = 2;
 
   private final ChannelFactory channels;
 
@@ -58,6 +60,24 @@ public final class MemberClient {
   /** Same, for a response with the member's state. */
   CompletableFuture<MembersResponse> state(String address) {
     return members(address, MembersRequest.newBuilder().setWithState(true).build());
+  }
+
+  /**
+   * Returns whether a process with this directory, or a copy of it, responds at the address. Blocks
+   * for up to two seconds.
+   */
+  public boolean isRunningAt(String address, Identity own) {
+    return state(address)
+        .thenApply(MembersResponse::getState)
+        .thenApply(other -> other.getMemberId() == own.member()
+            && other.getGroup() == own.groupName()
+            && other
+                    .getIncarnationsOrDefault(own.member(), MemberIncarnation.getDefaultInstance())
+                    .getIncarnation()
+                == own.incarnation())
+        .exceptionally(failure -> false)
+        .completeOnTimeout(false, ORIGINAL_WAIT_SECONDS, TimeUnit.SECONDS)
+        .join();
   }
 
   /**

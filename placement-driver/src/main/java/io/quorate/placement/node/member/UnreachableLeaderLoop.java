@@ -1,11 +1,15 @@
 package io.quorate.placement.node.member;
 
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.health.ClosedClientPorts;
 import io.quorate.health.ReachabilityRule;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.proto.StoreStatus;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -13,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves PD's leadership away from a member that the others do not reach. Owned by the node. Uses
- * its own thread.
+ * Moves PD's leadership away from a member that the others or the clients do not reach. Owned by
+ * the node. Uses its own thread.
  */
 public final class UnreachableLeaderLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UnreachableLeaderLoop.class);
@@ -23,6 +27,7 @@ public final class UnreachableLeaderLoop implements AutoCloseable {
   /** Members send their heartbeats every second. */
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
+  private final PlacementGroup group;
   private final ReplicatedLog<?> log;
   private final MemberDiskLoop heartbeats;
   private final Consumer<Set<Long>> handOver;
@@ -35,8 +40,9 @@ public final class UnreachableLeaderLoop implements AutoCloseable {
    * @param handOver transfers the leadership to one of the members
    */
   public UnreachableLeaderLoop(
-      ReplicatedLog<?> log, MemberDiskLoop heartbeats, Consumer<Set<Long>> handOver) {
-    this.log = log;
+      PlacementGroup group, MemberDiskLoop heartbeats, Consumer<Set<Long>> handOver) {
+    this.group = group;
+    this.log = group.log();
     this.heartbeats = heartbeats;
     this.handOver = handOver;
     this.thread = new TaskScheduler("pd-" + log.self().store() + "-reachable");
@@ -44,27 +50,50 @@ public final class UnreachableLeaderLoop implements AutoCloseable {
   }
 
   private void check() {
-    if (!log.leadership().leading() || !heartbeats.reportedWithin(SILENCE).isEmpty()) {
+    if (!log.leadership().leading()) {
       checks = 0;
       return;
     }
+    Set<Long> responding = responding();
+    boolean peerPort = ReachabilityRule.mustHandOver(
+        log.membership().voters().size(),
+        responding.size(),
+        heartbeats.reportedWithin(SILENCE).size());
+    Set<Long> successors = peerPort ? responding : successorsForClients(responding);
+    checks = successors.isEmpty() ? 0 : checks + 1;
+    if (checks == ReachabilityRule.CHECKS) {
+      checks = 0;
+      LOG.warn(
+          "transferring PD leadership, this member is not reached: check its {} port: pd={} to={}",
+          peerPort ? "peer" : "client",
+          log.self().store(),
+          successors);
+      handOver.accept(successors);
+    }
+  }
+
+  private Set<Long> responding() {
     List<ReplicaId> voters = log.membership().voters();
-    Set<Long> responding = log.progress().stream()
+    return log.progress().stream()
         .filter(other -> voters.contains(other.replica()) && !other.replica().equals(log.self()))
         .filter(other -> other.silentMillis() <= SILENCE.toMillis())
         .map(other -> other.replica().store())
         .collect(Collectors.toSet());
-    checks = ReachabilityRule.mustHandOver(voters.size(), responding.size(), /* calling= */ 0)
-        ? checks + 1
-        : 0;
-    if (checks == ReachabilityRule.CHECKS) {
-      checks = 0;
-      LOG.warn(
-          "transferring PD leadership, no other member reaches this one: check its peer port: pd={} to={}",
-          log.self().store(),
-          responding);
-      handOver.accept(responding);
-    }
+  }
+
+  /** Returns none unless clients do not reach the server of this member. */
+  private Set<Long> successorsForClients(Set<Long> responding) {
+    List<StoreStatus> stores = group.registry().stores().orElse(List.of());
+    Set<String> unfit = stores.stream()
+        .filter(ClosedClientPorts.of(stores)::includes)
+        .map(store -> store.getStore().getPeerAddress())
+        .collect(Collectors.toSet());
+    Map<Long, String> members = group.addresses();
+    return unfit.contains(members.get(log.self().store()))
+        ? responding.stream()
+            .filter(member -> !unfit.contains(members.get(member)))
+            .collect(Collectors.toSet())
+        : Set.of();
   }
 
   @Override
