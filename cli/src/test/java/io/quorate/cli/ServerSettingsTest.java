@@ -16,8 +16,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,22 @@ class ServerSettingsTest {
     assertThat(config.cluster().initial()).isEqualTo(Map.of(1L, "localhost:2380"));
     assertThat(config.cluster().sharesKey()).isFalse();
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void anEighthServerStartsWithTheVariablesOfMemberAdd() {
+    Map<String, String> printed = new HashMap<>(Map.of(
+        "ETCD_NAME", "m8",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS", "http://m8:2380",
+        "ETCD_INITIAL_CLUSTER_STATE", "existing",
+        "ETCD_INITIAL_CLUSTER",
+            IntStream.rangeClosed(1, 8)
+                .mapToObj(number -> "m" + number + "=http://m" + number + ":2380")
+                .collect(Collectors.joining(","))));
+
+    assertThat(parse("", printed).cluster().initial()).hasSize(8).containsValue("m8:2380");
+    printed.put("ETCD_INITIAL_CLUSTER_STATE", "new");
+    assertThatThrownBy(() -> parse("", printed)).hasMessageContaining("more than 7 servers");
   }
 
   @Test
@@ -241,6 +260,7 @@ class ServerSettingsTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       --force-new-cluster | --force-new-cluster is not supported: use --rebuild
+      --auth-token jwt,pub-key=k,ttl=10s | set --auth-token-ttl
       --peer-auto-tls=true | --peer-auto-tls is not supported
       --client-cert-allowed-hostname a | needs client certificates
       --cors=false | restrict HTTP requests

@@ -39,6 +39,9 @@ final class Problems {
     stores.ids().stream()
         .filter(id -> !stores.isGone(id))
         .forEach(id -> problems.addStore(stores, id));
+    cluster.getStoresList().stream()
+        .filter(ClosedClientPorts.of(cluster.getStoresList())::includes)
+        .forEach(problems::addClosedClientPort);
     cluster.getPlacementMembersList().forEach(problems::addPd);
     cluster.getMemberDisksList().forEach(problems::addPdDisk);
     ServerMembers.of(cluster).forEach(server -> problems.addServer(server, stores));
@@ -122,6 +125,15 @@ final class Problems {
           why);
     }
     addDisk(id, store.getStats());
+  }
+
+  private void addClosedClientPort(StoreStatus store) {
+    long id = store.getStore().getStoreId();
+    add(
+        Severity.WARNING,
+        "clients do not reach store " + id + " at " + store.getStore().getClientAddress()
+            + ": check its client port",
+        "quorate store why " + id);
   }
 
   private void addDisk(long id, StoreStats stats) {

@@ -47,6 +47,7 @@ import io.quorate.store.placement.RecoveryOrders;
 import io.quorate.store.placement.RegionReporter;
 import io.quorate.store.placement.SaturationReport;
 import io.quorate.store.placement.StoreSpace;
+import io.quorate.store.relay.ClientPortLoop;
 import io.quorate.store.serve.AccessGuard;
 import io.quorate.store.serve.DataAudit;
 import io.quorate.store.serve.EngineDispatch;
@@ -104,6 +105,7 @@ public final class StoreNode implements AutoCloseable {
   private final StoreHealth health;
   private final StoreSpace space;
   private final Readiness readiness;
+  private final ClientPortLoop clientPorts = new ClientPortLoop();
   private volatile HealthProbe probe = HealthProbe.of(() -> ProcessHealth.GOOD);
 
   @GuardedBy("this")
@@ -221,9 +223,18 @@ public final class StoreNode implements AutoCloseable {
     splits.start();
     namespaces.start();
     parts.push(watchIsolation());
-    parts.push(StoreRelays.serve(config, process.clientTls(), ports, addresses, placement)
-        .bind(metrics, channels));
+    serveRelays();
     logStart();
+  }
+
+  private void serveRelays() {
+    StoreRelays relays = closeLater(StoreRelays.serve(
+        config, process.clientTls(), ports, addresses, placement, clientPorts::suspect));
+    relays.bind(metrics, channels);
+    closeLater(clientPorts)
+        .start(
+            () -> addresses.clientAddressesWithout(identity.store().value()),
+            relays.forClients()::reaches);
   }
 
   private StoreService storeService(EnvelopeCheck envelopes) {
@@ -322,6 +333,7 @@ public final class StoreNode implements AutoCloseable {
             .andThen(dispatch::addTo)
             .andThen(tenants::addTo)
             .andThen(readiness::addTo)
+            .andThen(clientPorts::addTo)
             .andThen(namespaces::addTo),
         processors,
         this::onHeartbeat,

@@ -12,6 +12,7 @@ import io.quorate.proto.PlacementMember;
 import io.quorate.store.placement.PeerAddressCache;
 import io.quorate.store.relay.RelayService;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The relays on the two ports of a store. Owner: {@code StoreNode}. */
 record StoreRelays(RelayService forClients, RelayService forPeers) implements AutoCloseable {
@@ -21,7 +22,8 @@ record StoreRelays(RelayService forClients, RelayService forPeers) implements Au
       Optional<TlsConfig> clientTls,
       StorePorts ports,
       PeerAddressCache stores,
-      PlacementClient placement) {
+      PlacementClient placement,
+      Consumer<String> onClientProbe) {
     StoreRelays relays = new StoreRelays(
         new RelayService(
             channels(config, clientTls, ports.clientLoops()),
@@ -30,7 +32,8 @@ record StoreRelays(RelayService forClients, RelayService forPeers) implements Au
                     .map(PlacementMember::getAddress)
                     .anyMatch(address::equals),
             config.key(),
-            /* peerPort= */ false),
+            /* peerPort= */ false,
+            onClientProbe),
         new RelayService(
             channels(config, config.security().outbound(), ports.peerLoops()),
             address -> stores.isPeerAddress(address)
@@ -38,7 +41,8 @@ record StoreRelays(RelayService forClients, RelayService forPeers) implements Au
                     .map(PlacementTraffic::peerAddress)
                     .anyMatch(address::equals),
             config.key(),
-            /* peerPort= */ true));
+            /* peerPort= */ true,
+            address -> {}));
     ports.clients().serve(relays.forClients());
     ports.clients().onStop(relays.forClients()::endCalls);
     ports.peers().serve(relays.forPeers());
@@ -51,7 +55,7 @@ record StoreRelays(RelayService forClients, RelayService forPeers) implements Au
   }
 
   /** @param own the store's channels to other stores and to PD */
-  StoreRelays bind(MeterRegistry metrics, ChannelFactory own) {
+  void bind(MeterRegistry metrics, ChannelFactory own) {
     Gauge.builder("quorate.store.relay.calls", () -> forClients.calls() + forPeers.calls())
         .description("calls that this store forwards for processes with a broken link")
         .register(metrics);
@@ -60,7 +64,6 @@ record StoreRelays(RelayService forClients, RelayService forPeers) implements Au
             () -> own.paths().map(PathSelector::relayed).orElse(0L))
         .description("stores and placement drivers that this store reaches only through a relay")
         .register(metrics);
-    return this;
   }
 
   @Override

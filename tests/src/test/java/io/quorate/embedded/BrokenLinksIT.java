@@ -15,6 +15,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
@@ -23,12 +24,19 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.relay.RelayInterceptor;
 import io.quorate.client.relay.RelayProtocol;
 import io.quorate.client.watch.Watch;
+import io.quorate.health.ClusterHealth;
 import io.quorate.model.Bytes;
+import io.quorate.model.HostPort;
 import io.quorate.model.StoreId;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RaftTransportGrpc;
+import io.quorate.proto.etcd.AuthGrpc;
+import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.MaintenanceGrpc;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
@@ -53,6 +61,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -78,6 +87,10 @@ class BrokenLinksIT {
     second = channelTo(cluster.storeAddress(2)).build();
     Users.addRoot(cluster);
     Users.add(cluster, "alice", "READWRITE");
+  }
+
+  @BeforeEach
+  void moveLeaderToFirstStore() {
     eventually().ignoreExceptions().until(() -> {
       var region = cluster.client().placement().listRegions().join().get(0);
       if (region.leader().orElseThrow().store().value() == 1) {
@@ -234,6 +247,61 @@ class BrokenLinksIT {
     } finally {
       Users.administer(cluster, "as_user: 'root' disable {}");
     }
+  }
+
+  @Test
+  void aLeaderBehindAClosedClientPortHandsOver() {
+    ClientConfig config = ClientConfig.of(cluster.pdAddresses())
+        .withTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(2));
+    PROCESSES.network().closePort(HostPort.parse(cluster.storeAddress(1)).port(), any -> true);
+
+    try (QuorateClient client = QuorateClient.open(PROCESSES.client("outside", config))) {
+      client.blocking().put(Bytes.utf8("closed"), KEY);
+      eventually().until(() -> problems().contains("check its client port"));
+    }
+    PROCESSES.network().heal();
+    eventually().until(() -> !problems().contains("check its client port"));
+  }
+
+  private static String problems() {
+    return new ClusterHealth(cluster.client().placement().stores().join(), List.of())
+        .problems()
+        .toString();
+  }
+
+  @Test
+  void aStoreWithoutPlacementDriverReportsItsStatusToUsers() throws Exception {
+    Users.enable(cluster);
+    try {
+      Metadata token = new Metadata();
+      token.put(
+          Callers.TOKEN,
+          AuthGrpc.newBlockingStub(second)
+              .authenticate(AuthenticateRequest.newBuilder()
+                  .setName("alice")
+                  .setPassword("secret")
+                  .build())
+              .getToken());
+      eventually().ignoreExceptions().until(() -> statusOfSecond(token).getLeader() != 0);
+      cut("store-2", "pd", "store-1", "store-3");
+
+      eventually()
+          .untilAsserted(() ->
+              assertThat(statusOfSecond(token).getErrorsList()).contains("etcdserver: no leader"));
+      assertThatThrownBy(() -> statusOfSecond(new Metadata()))
+          .hasMessageContaining("user name is empty");
+    } finally {
+      PROCESSES.network().heal();
+      Users.administer(cluster, "as_user: 'root' disable {}");
+    }
+    eventually().until(() -> healthOfSecond() == 200);
+  }
+
+  private static StatusResponse statusOfSecond(Metadata headers) {
+    return MaintenanceGrpc.newBlockingStub(second)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .withDeadlineAfter(30, TimeUnit.SECONDS)
+        .status(StatusRequest.getDefaultInstance());
   }
 
   @Test

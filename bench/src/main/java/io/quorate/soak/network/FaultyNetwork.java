@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -38,6 +39,7 @@ public final class FaultyNetwork implements AutoCloseable {
   private final Map<Integer, String> owners = new ConcurrentHashMap<>();
   private final Map<String, InetSocketAddress> proxies = new ConcurrentHashMap<>();
   private final Map<List<String>, Link> links = new ConcurrentHashMap<>();
+  private final Map<Integer, Predicate<String>> closedPorts = new ConcurrentHashMap<>();
   private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -83,9 +85,18 @@ public final class FaultyNetwork implements AutoCloseable {
     links.put(List.of(from, to), link);
   }
 
+  /**
+   * Drops the packets of the callers' connections to a port, as a firewall does. The connections
+   * that the port's owner opens continue.
+   */
+  public void closePort(int port, Predicate<String> callers) {
+    closedPorts.put(port, callers);
+  }
+
   /** Ends all faults. What a cut has held back arrives now. */
   public void heal() {
     links.clear();
+    closedPorts.clear();
   }
 
   private InetSocketAddress serve(String process, OptionalInt fixedPort) {
@@ -115,10 +126,12 @@ public final class FaultyNetwork implements AutoCloseable {
     try {
       int port = fixedPort.isPresent() ? fixedPort.getAsInt() : requestedPort(caller);
       // The owner of a free port is known only after it has started, and may have callers by then.
-      Supplier<Link> forth =
-          () -> links.getOrDefault(List.of(process, owners.getOrDefault(port, "")), Link.GOOD);
-      Supplier<Link> back =
-          () -> links.getOrDefault(List.of(owners.getOrDefault(port, ""), process), Link.GOOD);
+      Supplier<Link> forth = () -> isClosed(port, process)
+          ? Link.CUT
+          : links.getOrDefault(List.of(process, owners.getOrDefault(port, "")), Link.GOOD);
+      Supplier<Link> back = () -> isClosed(port, process)
+          ? Link.CUT
+          : links.getOrDefault(List.of(owners.getOrDefault(port, ""), process), Link.GOOD);
       // TCP's handshake needs both directions.
       while ((forth.get().cut() || back.get().cut()) && !closed) {
         LockSupport.parkNanos(Pump.CUT_POLL_NANOS);
@@ -138,6 +151,10 @@ public final class FaultyNetwork implements AutoCloseable {
       release(caller);
       release(callee);
     }
+  }
+
+  private boolean isClosed(int port, String caller) {
+    return closedPorts.getOrDefault(port, any -> false).test(caller);
   }
 
   /** The other pump then reads the end of its stream, and closes the other socket. */

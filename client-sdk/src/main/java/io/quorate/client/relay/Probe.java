@@ -13,14 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Finds out whether a process responds on a new connection. Stateless. */
-final class Probe {
+public final class Probe {
   private static final Set<Status.Code> NO_RESPONSE =
       EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED);
 
   private Probe() {}
 
   /** Sends one ping, then shuts the channel down. The future never fails. */
-  static CompletableFuture<Boolean> send(ManagedChannel channel, Duration timeout) {
+  public static CompletableFuture<Boolean> send(ManagedChannel channel, Duration timeout) {
     CompletableFuture<Boolean> responded = new CompletableFuture<>();
     // The thread may be serving a request, whose end would cancel the probe.
     Context.ROOT.run(() -> {

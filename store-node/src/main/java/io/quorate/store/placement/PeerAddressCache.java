@@ -35,6 +35,14 @@ public final class PeerAddressCache implements PeerAddresses {
     return clientAddresses.containsValue(address);
   }
 
+  /** Returns the client addresses of all stores but one. */
+  public List<String> clientAddressesWithout(long storeId) {
+    return clientAddresses.entrySet().stream()
+        .filter(store -> store.getKey() != storeId)
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
   void learn(List<StoreDescriptor> stores) {
     for (StoreDescriptor store : stores) {
       if (store.getIncarnation() != 0) {

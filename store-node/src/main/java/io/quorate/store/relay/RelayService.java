@@ -10,13 +10,17 @@ import io.grpc.Status;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.auth.Principal;
+import io.quorate.client.relay.Probe;
 import io.quorate.client.relay.RelayProtocol;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.model.PlacementTraffic;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -37,10 +41,13 @@ public final class RelayService implements BindableService, AutoCloseable {
    */
   private static final String NO_TOKEN = "anonymous";
 
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1_800);
+
   private final ChannelFactory channels;
   private final Predicate<String> isOfCluster;
   private final Optional<ClusterKey> key;
   private final boolean peerPort;
+  private final Consumer<String> onProbe;
   private final Map<Target, ManagedChannel> targets = new ConcurrentHashMap<>();
   private final CallSlots slots = new CallSlots(CALLS_MAX);
 
@@ -50,12 +57,15 @@ public final class RelayService implements BindableService, AutoCloseable {
    * @param channels without tokens and without relays; closed with this service
    * @param isOfCluster returns whether an address is this kind of port of a store or a placement
    *     driver
+   * @param onProbe receives each address to which a caller seeks a path
    */
   public RelayService(
       ChannelFactory channels,
       Predicate<String> isOfCluster,
       Optional<ClusterKey> key,
-      boolean peerPort) {
+      boolean peerPort,
+      Consumer<String> onProbe) {
+    this.onProbe = onProbe;
     this.channels = channels;
     this.isOfCluster = isOfCluster;
     this.key = key;
@@ -74,6 +84,12 @@ public final class RelayService implements BindableService, AutoCloseable {
     return slots.total();
   }
 
+  /** Returns whether this relay reaches an address on a new connection. The future never fails. */
+  public CompletableFuture<Boolean> reaches(String address) {
+    return Probe.send(
+        channels.openForRelay(Endpoint.parse(address), /* placement= */ false), PROBE_TIMEOUT);
+  }
+
   /** Ends the running calls. They are streams without an end, which would delay a graceful stop. */
   public void endCalls() {
     targets.values().forEach(ManagedChannel::shutdownNow);
@@ -90,6 +106,9 @@ public final class RelayService implements BindableService, AutoCloseable {
     if (method == null || !RelayRules.allows(method, peerPort || caller.isSystem())) {
       return refuse(
           call, Status.PERMISSION_DENIED.withDescription("this port does not forward the method"));
+    }
+    if (method.equals(RelayProtocol.PING.getFullMethodName())) {
+      onProbe.accept(address);
     }
     ManagedChannel channel = channelTo(new Target(
         address, RelayRules.isForPlacement(method, PlacementTraffic.isFromPeer(headers))));

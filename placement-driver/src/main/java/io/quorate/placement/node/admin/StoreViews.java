@@ -1,5 +1,7 @@
 package io.quorate.placement.node.admin;
 
+import io.quorate.health.ClosedClientPorts;
+import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.ClusterInfo;
 import io.quorate.placement.schedule.OperatorController;
@@ -29,6 +31,9 @@ final class StoreViews {
         .map(StoreViews::uptime)
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
+    ClosedClientPorts closed = ClosedClientPorts.of(cluster.stores().stream()
+        .filter(store -> store.liveness() == StoreDescriptor.State.UP)
+        .flatMap(store -> store.stats().stream()));
     List<StoreView> views = new ArrayList<>();
     for (ClusterInfo.StoreInfo reported : cluster.stores()) {
       StoreId id = reported.store().id();
@@ -44,9 +49,7 @@ final class StoreViews {
               stats.getUsedBytes(),
               stats.getOutOfSpace(),
               stats.getDiskStalled()),
-          // The transfer of a leadership to a store that no other one reaches would only pause the
-          // region.
-          stats.getStopping() || stats.getUnreachable(),
+          stats.getStopping() || isBehindClosedPort(reported.store(), stats, closed),
           stats.getRegionCount(),
           quota(quota, stats, removing),
           StoreView.Tally.NONE,
@@ -68,6 +71,16 @@ final class StoreViews {
         removing || stats.getFilling() ? StoreView.Quota.FREE.add() : limits.add(),
         limits.remove(),
         stats.getStarting() ? 0 : limits.leaderShare());
+  }
+
+  /**
+   * A region cannot serve with a leader that the other stores or the clients do not reach. A store
+   * that waits for its replicas must receive them even if no client reaches it.
+   */
+  private static boolean isBehindClosedPort(
+      StoreDescriptor store, StoreStats stats, ClosedClientPorts closed) {
+    return stats.getUnreachable()
+        || (!stats.getFilling() && closed.includes(store.clientAddress(), stats));
   }
 
   private static Duration uptime(ClusterInfo.StoreInfo store) {

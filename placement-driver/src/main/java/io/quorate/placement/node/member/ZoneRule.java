@@ -1,5 +1,6 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.health.ClosedClientPorts;
 import io.quorate.model.Wire;
 import io.quorate.placement.schedule.PreferredZones;
 import io.quorate.proto.StoreState;
@@ -29,9 +30,11 @@ record ZoneRule(String zone, List<StoreStatus> stores) {
     if (!members.containsKey(leader) || isInZone(members.get(leader))) {
       return Set.of();
     }
+    ClosedClientPorts closed = ClosedClientPorts.of(stores);
     return members.entrySet().stream()
         .filter(member -> isInZone(member.getValue())
-            && beside(member.getValue()).stream().anyMatch(ZoneRule::isSteady))
+            && beside(member.getValue()).stream()
+                .anyMatch(store -> isSteady(store) && !closed.includes(store)))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
@@ -61,6 +64,7 @@ record ZoneRule(String zone, List<StoreStatus> stores) {
         && store.getSilenceMs() < SILENCE_MILLIS_MAX
         && store.getStats().getUptimeMs() >= UPTIME_MILLIS_MIN
         && !store.getStats().getStopping()
+        && !store.getStats().getUnreachable()
         && !store.getStats().getOutOfSpace()
         && !store.getStats().getDiskStalled();
   }

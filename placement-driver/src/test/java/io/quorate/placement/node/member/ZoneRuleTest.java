@@ -46,6 +46,20 @@ class ZoneRuleTest {
   }
 
   @Test
+  void aServerBehindAClosedPortIsLeftOut() {
+    StoreStatus.Builder closedForPeers = store("h2:2380", "b");
+    closedForPeers.getStatsBuilder().setUnreachable(true);
+    assertThat(successors(1, closedForPeers)).isEmpty();
+
+    StoreStatus.Builder reporter = store("h1:2380", "a");
+    reporter.getStatsBuilder().addClosedClientAddresses("any:1");
+    assertThat(successors(1, reporter, store("h2:2380", "b"))).isEmpty();
+    assertThat(successors(1, reporter.setUnresponsive(true), store("h2:2380", "b")))
+        .as("the report of a store that is down")
+        .containsOnly(2L);
+  }
+
+  @Test
   void aServerThatIsSilentNewOrStoppingIsLeftOut() {
     assertThat(successors(1, store("h2:2380", "b").setSilenceMs(5_000))).isEmpty();
     assertThat(
