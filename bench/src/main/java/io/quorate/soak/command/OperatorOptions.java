@@ -24,7 +24,7 @@ final class OperatorOptions {
       names = "--upgrade-from",
       paramLabel = "LAUNCHER",
       description =
-          "With --operator: begins with this older version, and upgrades it in the first round.")
+          "With --operator: begins with this older version, and first upgrades one server at a time. No put may fail meanwhile.")
   private @Nullable Path oldLauncher;
 
   @Option(
@@ -32,7 +32,7 @@ final class OperatorOptions {
       paramLabel = "TIME",
       defaultValue = "5s",
       description =
-          "With --operator: longest time in which a region may acknowledge no put. Default: ${DEFAULT-VALUE}.")
+          "With --operator: longest time in which a region may acknowledge no put. A closed peer port may take 6 s more. Default: ${DEFAULT-VALUE}.")
   private Duration pauseMax = Duration.ZERO;
 
   @Option(
@@ -40,7 +40,7 @@ final class OperatorOptions {
       paramLabel = "N",
       defaultValue = "3",
       description =
-          "With --operator: how many of six mistakes it makes in each round, such as a wrong token, a copied directory or an old disk. Default: ${DEFAULT-VALUE}.")
+          "With --operator: how many of 13 mistakes it makes in each round, such as a wrong token, an old disk or a closed port. Default: ${DEFAULT-VALUE}.")
   private int mistakes;
 
   boolean isEnabled() {
@@ -55,11 +55,13 @@ final class OperatorOptions {
       throw new IllegalArgumentException(
           "--operator begins with three servers: add --servers, and omit --stores");
     }
-    try (OperatorSoakLoop loop = new OperatorSoakLoop(
-        new LocalMachines(soak.directory(), layout, Optional.ofNullable(oldLauncher)),
-        keys,
-        new OperatorSoakLoop.Limits(
-            soak.down(), soak.recovery(), pauseMax, Math.max(0, mistakes)))) {
+    try (LocalMachines machines =
+            new LocalMachines(soak.directory(), layout, Optional.ofNullable(oldLauncher));
+        OperatorSoakLoop loop = new OperatorSoakLoop(
+            machines,
+            keys,
+            new OperatorSoakLoop.Limits(
+                soak.down(), soak.recovery(), pauseMax, Math.max(0, mistakes)))) {
       SoakRunner.Cluster cluster = new SoakRunner.Cluster(
           () -> loop.start(oldLauncher != null), loop::addresses, loop::stop);
       return soak.runner(cluster, "operator-results.jsonl", rounds, out).run(() -> seed -> {

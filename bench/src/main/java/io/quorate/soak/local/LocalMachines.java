@@ -6,10 +6,13 @@ import io.quorate.cli.local.ClusterLayout;
 import io.quorate.cli.local.JavaCommand;
 import io.quorate.cli.local.ProcessHost;
 import io.quorate.cli.server.ProcessMemory;
+import io.quorate.client.ClientConfig;
 import io.quorate.file.Directories;
 import io.quorate.file.OwnerOnly;
 import io.quorate.memory.MemoryBudget;
+import io.quorate.model.HostPort;
 import io.quorate.soak.member.Machines;
+import io.quorate.soak.network.LocalProcesses;
 import io.quorate.soak.time.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,13 +23,14 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Servers on loopback whose names and addresses change, each with its files in one directory.
- * Thread-safe.
+ * Servers on loopback whose names and addresses change, each with its files in one directory. Their
+ * connections pass through proxies in this process, which can close ports. Thread-safe.
  */
-public final class LocalMachines implements Machines {
+public final class LocalMachines implements Machines, AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
   private static final String SPARE = "spare";
@@ -34,6 +38,7 @@ public final class LocalMachines implements Machines {
   private final ClusterHost cluster;
   private final ClusterLayout layout;
   private final Optional<Path> oldLauncher;
+  private final LocalProcesses proxies = new LocalProcesses();
 
   /**
    * Prepares an empty directory.
@@ -89,7 +94,8 @@ public final class LocalMachines implements Machines {
         ? new JavaCommand(List.of(oldLauncher.orElseThrow().toAbsolutePath().toString()))
         : JavaCommand.likeThisProcess();
     return process.start(
-        java.quorate(List.of("server", "run", "--config", process.configFile().toString())),
+        java.with(proxies.network().javaOptionsOf(process.name()))
+            .quorate(List.of("server", "run", "--config", process.configFile().toString())),
         MemoryBudget.ofOneAmong(
             MemoryBudget.Role.STORE, ADDRESSES, 0, ProcessMemory.machineBytes()));
   }
@@ -106,6 +112,26 @@ public final class LocalMachines implements Machines {
   @Override
   public void wipe(Server server) {
     Directories.delete(cluster.process(server.name()).dataDirectory());
+  }
+
+  @Override
+  public void closePeerPort(int address, Predicate<String> callers) {
+    proxies.network().closePort(HostPort.parse(layout.storePeerAddress(address)).port(), callers);
+  }
+
+  @Override
+  public void closeClientPort(int address) {
+    proxies.network().closePort(HostPort.parse(clientAddress(address)).port(), any -> true);
+  }
+
+  @Override
+  public void openPorts() {
+    proxies.network().heal();
+  }
+
+  @Override
+  public ClientConfig behindFirewall(ClientConfig config) {
+    return proxies.client("client", config);
   }
 
   @Override
@@ -137,5 +163,10 @@ public final class LocalMachines implements Machines {
     process.stop(STOP_TIMEOUT);
     Directories.delete(process.dataDirectory());
     return Optional.of(process.lastLogLine()).filter(any -> ended);
+  }
+
+  @Override
+  public void close() {
+    proxies.close();
   }
 }

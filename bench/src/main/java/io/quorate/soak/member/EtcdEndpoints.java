@@ -7,6 +7,8 @@ import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.proto.etcd.ClusterGrpc;
 import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.MaintenanceGrpc;
+import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.soak.time.Waits;
 import java.io.IOException;
 import java.net.URI;
@@ -39,6 +41,19 @@ final class EtcdEndpoints implements AutoCloseable {
   KVGrpc.KVBlockingStub kv(int address, Duration timeout) {
     return KVGrpc.newBlockingStub(channel(address))
         .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  KVGrpc.KVStub asyncKv(int address, Duration timeout) {
+    return KVGrpc.newStub(channel(address))
+        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the id of the member that leads PD; 0 if there is none. */
+  long leader(int address) {
+    return MaintenanceGrpc.newBlockingStub(channel(address))
+        .withDeadlineAfter(PAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .status(StatusRequest.getDefaultInstance())
+        .getLeader();
   }
 
   ClusterGrpc.ClusterBlockingStub cluster(int address, Duration timeout) {

@@ -1,7 +1,9 @@
 package io.quorate.soak.member;
 
+import io.quorate.client.ClientConfig;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Runs servers by their names. Calls for different servers are thread-safe, and block until the
@@ -32,6 +34,17 @@ public interface Machines {
 
   /** Deletes the data of a stopped server. */
   void wipe(Server server);
+
+  /** Drops the packets to a peer port of the servers whose names match. */
+  void closePeerPort(int address, Predicate<String> callers);
+
+  /** Drops the packets to a client port of the servers and of {@link #behindFirewall} clients. */
+  void closeClientPort(int address);
+
+  void openPorts();
+
+  /** Returns the configuration of a client to which the closed ports apply. */
+  ClientConfig behindFirewall(ClientConfig config);
 
   /** Copies the data of a server, which may be running, to the spare disk. */
   void copyToSpare(Server server);

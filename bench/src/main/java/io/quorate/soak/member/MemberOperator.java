@@ -1,5 +1,10 @@
 package io.quorate.soak.member;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.QuorateClient;
+import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.ClusterGrpc;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberAddRequest;
@@ -7,9 +12,13 @@ import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberPromoteRequest;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.MemberUpdateRequest;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.soak.member.Disturbance.Kind;
 import io.quorate.soak.member.Machines.Server;
 import io.quorate.soak.time.Waits;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -41,10 +51,12 @@ final class MemberOperator {
   /** The age from which a copy of a directory is recognized. */
   private static final Duration COPY_AGE = Duration.ofSeconds(15);
 
+  /** How long a wrong member list or a closed port stays at least. */
+  private static final Duration MISTAKE_TIME = Duration.ofSeconds(8);
+
   /** What the operator does with one server. */
   enum Step {
     RESTART,
-    UPGRADE,
     /**
      * Starts it with an empty disk, and with its old command line while that names another member.
      */
@@ -71,7 +83,21 @@ final class MemberOperator {
      * Starts an added member as if the cluster were new. After its removal, starts it again with an
      * empty disk.
      */
-    RETURN_AFTER_REMOVAL
+    RETURN_AFTER_REMOVAL,
+    /** Starts an empty disk under another name at the address of a member. */
+    OTHER_NAME,
+    /** Updates a running member to an address at which nothing runs. */
+    WRONG_PEER_URL,
+    /** Adds a member that never starts. */
+    NEVER_STARTED,
+    /** Closes the peer port of PD's leader for all others. */
+    CLOSED_PEER_PORT,
+    /** Closes the peer port of one server for another one. */
+    CLOSED_LINK,
+    /** Closes the client port of PD's leader. */
+    CLOSED_CLIENT_PORT,
+    /** Kills all servers at once. */
+    KILL_ALL
   }
 
   private final Machines machines;
@@ -84,6 +110,8 @@ final class MemberOperator {
 
   /** The name of the server that the current step works on. */
   private volatile String busy = "";
+
+  private volatile Disturbance disturbance = new Disturbance(Kind.ORDINARY, "the start");
 
   private final AtomicInteger kills = new AtomicInteger();
 
@@ -119,14 +147,47 @@ final class MemberOperator {
     return servers().stream().map(Server::address).toList();
   }
 
+  /** Returns the addresses of the servers that no step works on. */
+  List<Integer> idleAddresses() {
+    return idle().stream().map(Server::address).toList();
+  }
+
+  private List<Server> idle() {
+    String working = busy;
+    return servers().stream().filter(each -> !each.name().equals(working)).toList();
+  }
+
+  private static Server anyOf(List<Server> candidates, Random random) {
+    return candidates.get(random.nextInt(candidates.size()));
+  }
+
+  Disturbance disturbance() {
+    return disturbance;
+  }
+
+  /** Restarts a server with this version. No other one is killed meanwhile. */
+  void upgrade(Server server) {
+    busy = server.name();
+    // The puts that have chosen this server arrive.
+    Waits.pause(AFTER_STOP);
+    stop(server, /* kill= */ false);
+    start(new Server(
+        server.name(),
+        server.address(),
+        server.initialCluster(),
+        server.existing(),
+        /* old= */ false));
+    awaitReady();
+    awaitRead(server.address());
+    busy = "";
+    Waits.pause(AFTER_STOP);
+  }
+
   void take(Step step, Random random) {
     Server server = claim(step, random);
     switch (step) {
       case RESTART -> start(server);
       case REPLACE -> start(knowsAnotherMember(server) ? server : withCurrentMembers(server));
-      case UPGRADE ->
-        start(new Server(
-            server.name(), server.address(), server.initialCluster(), server.existing(), false));
       case MOVE -> move(server);
       case ADD -> add(server, random.nextBoolean(), /* existing= */ true);
       case REMOVE -> remove(server);
@@ -144,8 +205,116 @@ final class MemberOperator {
       case COPY -> startCopy(random);
       case OLD_DISK, OLDER_COPY -> bringBack(mistake, random);
       case RETURN_AFTER_REMOVAL -> returnAfterRemoval(random);
+      case OTHER_NAME -> startUnderOtherName(random);
+      case WRONG_PEER_URL -> updateWrongly(random);
+      case NEVER_STARTED -> addWithoutStart(random);
+      case CLOSED_PEER_PORT -> withoutKills(() -> closePeerPort(leader(), any -> true));
+      case CLOSED_LINK -> withoutKills(() -> closeLink(random));
+      case CLOSED_CLIENT_PORT -> withoutKills(() -> closeClientPort(random));
+      case KILL_ALL -> withoutKills(this::killAll);
     }
     busy = "";
+  }
+
+  private void startUnderOtherName(Random random) {
+    Server server = claim(Step.RESTART, random);
+    expectRefusal(
+        new Server(
+            "stranger",
+            server.address(),
+            initialCluster("").replace(server.name() + "=", "stranger="),
+            /* existing= */ true,
+            /* old= */ false),
+        TOKEN,
+        "another member has this peer URL");
+    start(server);
+  }
+
+  private void updateWrongly(Random random) {
+    Server server = anyOf(servers(), random);
+    // It must not be killed: its next start would correct the URL.
+    withoutKills(() -> busy = server.name());
+    long id = memberAt(server.address()).orElseThrow().getID();
+    update(id, freeAddress());
+    Waits.pause(MISTAKE_TIME);
+    update(id, server.address());
+  }
+
+  private void addWithoutStart(Random random) {
+    Server server = claim(Step.ADD, random);
+    addMember(server, random.nextBoolean());
+    Waits.pause(MISTAKE_TIME);
+    removeMember(server);
+  }
+
+  /** Runs a step that is itself the one failure that the cluster must survive. */
+  private void withoutKills(Runnable step) {
+    awaitReadyDuringKills();
+    stopping.lock();
+    try {
+      awaitReady();
+      step.run();
+      awaitReady();
+    } finally {
+      machines.openPorts();
+      disturbance = new Disturbance(Kind.ORDINARY, disturbance.text());
+      stopping.unlock();
+    }
+  }
+
+  private void closeLink(Random random) {
+    List<Server> pair = new ArrayList<>(servers());
+    Collections.shuffle(pair, random);
+    closePeerPort(pair.get(0), pair.get(1).name()::equals);
+  }
+
+  /** The other servers must reach the leaders of PD and of all regions while the port is closed. */
+  private void closePeerPort(Server target, Predicate<String> callers) {
+    disturbance =
+        new Disturbance(Kind.CLOSED_PEER_PORT, "closing the peer port of " + target.name());
+    machines.closePeerPort(target.address(), callers);
+    Waits.pause(MISTAKE_TIME);
+    addresses().stream().filter(address -> address != target.address()).forEach(this::awaitRead);
+    machines.openPorts();
+  }
+
+  /** Waits until a server serves a linearizable read of all regions. */
+  private void awaitRead(int address) {
+    ByteString first = ByteString.copyFrom(new byte[1]);
+    RangeRequest all =
+        RangeRequest.newBuilder().setKey(first).setRangeEnd(first).setLimit(1).build();
+    EtcdEndpoints.retry(() -> endpoints.kv(address, CALL_TIMEOUT).range(all), timeout);
+  }
+
+  /** A client of the SDK that knows one other server must reach all leaders. */
+  private void closeClientPort(Random random) {
+    Server target = leader();
+    Server known = anyOf(servers().stream().filter(each -> !each.equals(target)).toList(), random);
+    disturbance = new Disturbance(Kind.ORDINARY, "closing the client port of " + target.name());
+    machines.closeClientPort(target.address());
+    try (QuorateClient client = QuorateClient.open(
+        machines.behindFirewall(ClientConfig.of(machines.clientAddress(known.address()))))) {
+      Waits.retry(() -> client.count(KeyRange.ALL).join(), timeout);
+    }
+    machines.openPorts();
+  }
+
+  private void killAll() {
+    disturbance = new Disturbance(Kind.ALL_SERVERS_DOWN, "the kill of all servers");
+    servers().parallelStream().forEach(server -> machines.stop(server, /* kill= */ true));
+    servers().forEach(machines::start);
+  }
+
+  private Server leader() {
+    return EtcdEndpoints.retry(
+        () -> {
+          long id = endpoints.leader(addresses().get(0));
+          return servers().stream()
+              .filter(server -> memberAt(server.address()).orElseThrow().getID() == id)
+              .findFirst()
+              .orElseThrow(Status.UNAVAILABLE.withDescription("no leader")::asRuntimeException);
+        },
+        timeout);
   }
 
   private Server unannounced(Random random, boolean existing) {
@@ -164,7 +333,7 @@ final class MemberOperator {
     try {
       // A copy that starts while its original is down is a move.
       awaitReady();
-      Server original = servers().get(random.nextInt(servers.size()));
+      Server original = anyOf(servers(), random);
       busy = original.name();
       machines.copyToSpare(original);
     } finally {
@@ -243,12 +412,9 @@ final class MemberOperator {
     stopping.lock();
     try {
       awaitReady();
-      List<Server> candidates = servers().stream()
-          .filter(server -> step != Step.UPGRADE || server.old())
-          .toList();
       Server server = step == Step.ADD
           ? new Server(name(++added), freeAddress(), "", /* existing= */ true, /* old= */ false)
-          : candidates.get(random.nextInt(candidates.size()));
+          : anyOf(servers(), random);
       busy = server.name();
       // Every second removal is that of a dead server.
       boolean dead = step == Step.REPLACE || (step == Step.REMOVE && removed++ % 2 == 0);
@@ -274,9 +440,7 @@ final class MemberOperator {
     Server server;
     stopping.lock();
     try {
-      List<Server> idle =
-          servers().stream().filter(each -> !each.name().equals(busy)).toList();
-      server = idle.get(random.nextInt(idle.size()));
+      server = anyOf(idle(), random);
       if (!endpoints.passes(server.address(), "/can-stop")) {
         return false;
       }
@@ -311,11 +475,7 @@ final class MemberOperator {
 
   private void move(Server server) {
     int address = freeAddress();
-    long id = memberAt(server.address()).orElseThrow().getID();
-    change(cluster -> cluster.memberUpdate(MemberUpdateRequest.newBuilder()
-        .setID(id)
-        .addPeerURLs(machines.peerUrl(address))
-        .build()));
+    update(memberAt(server.address()).orElseThrow().getID(), address);
     start(new Server(
         server.name(),
         address,
@@ -324,7 +484,14 @@ final class MemberOperator {
         /* old= */ false));
   }
 
-  private void add(Server server, boolean learner, boolean existing) {
+  private void update(long id, int address) {
+    change(cluster -> cluster.memberUpdate(MemberUpdateRequest.newBuilder()
+        .setID(id)
+        .addPeerURLs(machines.peerUrl(address))
+        .build()));
+  }
+
+  private void addMember(Server server, boolean learner) {
     change(cluster -> {
       if (memberAt(server.address()).isEmpty()) {
         cluster.memberAdd(MemberAddRequest.newBuilder()
@@ -333,6 +500,10 @@ final class MemberOperator {
             .build());
       }
     });
+  }
+
+  private void add(Server server, boolean learner, boolean existing) {
+    addMember(server, learner);
     start(new Server(
         server.name(),
         server.address(),
@@ -358,6 +529,8 @@ final class MemberOperator {
   }
 
   private void stop(Server server, boolean kill) {
+    disturbance =
+        new Disturbance(Kind.ORDINARY, (kill ? "the kill of " : "the stop of ") + server.name());
     machines.stop(server, kill);
     Waits.pause(AFTER_STOP);
   }
@@ -419,10 +592,11 @@ final class MemberOperator {
         .findFirst();
   }
 
+  /** Another list may be outdated while PD has no leader. */
   private List<Member> members() {
-    return EtcdEndpoints.retry(
-            () -> anyMember().memberList(MemberListRequest.getDefaultInstance()), timeout)
-        .getMembersList();
+    MemberListRequest request =
+        MemberListRequest.newBuilder().setLinearizable(true).build();
+    return EtcdEndpoints.retry(() -> anyMember().memberList(request), timeout).getMembersList();
   }
 
   /** Repeats a change until it succeeds, as kubeadm does. */

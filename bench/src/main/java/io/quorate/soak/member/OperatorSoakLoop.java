@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,6 +27,9 @@ import java.util.stream.IntStream;
 public final class OperatorSoakLoop implements AutoCloseable {
   private static final int CHECKED_ROUNDS = 5;
   private static final Duration KILL_PAUSE_MAX = Duration.ofSeconds(8);
+
+  /** The time that the manual gives a leader behind a closed peer port to hand over. */
+  private static final Duration CLOSED_PORT_DETECTION = Duration.ofSeconds(6);
 
   /**
    * Limits of the test.
@@ -77,20 +81,13 @@ public final class OperatorSoakLoop implements AutoCloseable {
 
   public Findings round(long seed) {
     Findings findings = new Findings();
-    List<String> prefixes = IntStream.range(0, keys.regions())
-        .mapToObj(region -> keys.bytes(keys.key(region, 0)).toUtf8() + "/" + seed + "/")
-        .toList();
-    MemberLoad load = new MemberLoad(endpoints, prefixes, operator::addresses);
-    loads.add(load);
-    if (loads.size() > CHECKED_ROUNDS) {
-      loads.remove();
+    if (operator.servers().stream().anyMatch(Machines.Server::old)) {
+      upgrade(findings);
     }
-    takeSteps(new Random(seed), findings);
-    Duration pause = load.stop();
-    findings.counts().put("puts", load.acknowledged());
-    findings.counts().put("longest_pause_ms", pause.toMillis());
-    if (pause.compareTo(limits.pauseMax()) > 0) {
-      findings.violations().add("a region acknowledged no put for " + pause.toMillis() + " ms");
+    if (findings.violations().isEmpty()) {
+      MemberLoad load = startLoad(Long.toString(seed), operator::addresses);
+      takeSteps(new Random(seed), findings);
+      stopLoad(load, findings);
     }
     if (findings.violations().isEmpty()) {
       loads.forEach(each -> findings.violations().addAll(each.violations(limits.recovery())));
@@ -101,6 +98,70 @@ public final class OperatorSoakLoop implements AutoCloseable {
       }
     }
     return findings;
+  }
+
+  /** As behind a load balancer, the server that is being upgraded receives no new puts. */
+  private void upgrade(Findings findings) {
+    MemberLoad load = startLoad("upgrade", operator::idleAddresses);
+    try {
+      for (Machines.Server server : operator.servers()) {
+        operator.upgrade(server);
+        findings.counts().merge("upgrade", 1L, Long::sum);
+      }
+    } catch (IllegalStateException | CompletionException e) {
+      findings.violations().add("during the upgrade: " + e.getMessage());
+    }
+    stopLoad(load, findings);
+    findings.counts().put("upgrade_puts", load.acknowledged());
+    findings.counts().put("upgrade_failed_puts", load.failed());
+    if (load.failed() > 0) {
+      findings
+          .violations()
+          .add(load.failed() + " puts failed during the upgrade, the first " + load.firstFailure());
+    }
+  }
+
+  private MemberLoad startLoad(String name, Supplier<List<Integer>> addresses) {
+    List<String> prefixes = IntStream.range(0, keys.regions())
+        .mapToObj(region -> keys.bytes(keys.key(region, 0)).toUtf8() + "/" + name + "/")
+        .toList();
+    MemberLoad load = new MemberLoad(endpoints, prefixes, addresses, operator::disturbance);
+    loads.add(load);
+    if (loads.size() > CHECKED_ROUNDS) {
+      loads.remove();
+    }
+    load.start(limits.recovery());
+    return load;
+  }
+
+  private void stopLoad(MemberLoad load, Findings findings) {
+    load.stop();
+    findings.counts().merge("puts", load.acknowledged(), Long::sum);
+    for (MemberLoad.Pause pause : load.longestPauses()) {
+      Disturbance.Kind kind = pause.cause().kind();
+      String suffix = kind == Disturbance.Kind.ORDINARY ? "" : "_" + nameOf(kind);
+      findings
+          .counts()
+          .merge("longest_pause" + suffix + "_ms", pause.length().toMillis(), Math::max);
+      if (pause.length().compareTo(limitOf(kind)) > 0) {
+        findings
+            .violations()
+            .add("a region acknowledged no put for " + pause.length().toMillis() + " ms until "
+                + pause.end() + ", after " + pause.cause().text());
+      }
+    }
+  }
+
+  private Duration limitOf(Disturbance.Kind kind) {
+    return switch (kind) {
+      case ORDINARY -> limits.pauseMax();
+      case CLOSED_PEER_PORT -> limits.pauseMax().plus(CLOSED_PORT_DETECTION);
+      case ALL_SERVERS_DOWN -> limits.recovery();
+    };
+  }
+
+  private static String nameOf(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
   }
 
   private void takeSteps(Random random, Findings findings) {
@@ -118,12 +179,12 @@ public final class OperatorSoakLoop implements AutoCloseable {
       for (Step step : steps(random)) {
         taken.add(step);
         operator.take(step, random);
-        findings.counts().merge(step.name().toLowerCase(Locale.ROOT), 1L, Long::sum);
+        findings.counts().merge(nameOf(step), 1L, Long::sum);
       }
       for (Mistake mistake : mistakes(random)) {
         taken.add(mistake);
         operator.make(mistake, random);
-        findings.counts().merge(mistake.name().toLowerCase(Locale.ROOT), 1L, Long::sum);
+        findings.counts().merge(nameOf(mistake), 1L, Long::sum);
       }
       killer.stop();
       operator.awaitReady();
@@ -135,10 +196,7 @@ public final class OperatorSoakLoop implements AutoCloseable {
     findings.violations().addAll(killer.failures());
   }
 
-  /**
-   * Members can be changed only after an upgrade. A server is added before one is removed, so that
-   * three always remain.
-   */
+  /** A server is added before one is removed, so that three always remain. */
   private List<Step> steps(Random random) {
     List<Step> steps =
         new ArrayList<>(List.of(Step.RESTART, Step.REPLACE, Step.MOVE, Step.ADD, Step.REMOVE));
@@ -146,9 +204,6 @@ public final class OperatorSoakLoop implements AutoCloseable {
     if (steps.indexOf(Step.REMOVE) < steps.indexOf(Step.ADD)) {
       Collections.swap(steps, steps.indexOf(Step.REMOVE), steps.indexOf(Step.ADD));
     }
-    operator.servers().stream()
-        .filter(Machines.Server::old)
-        .forEach(server -> steps.add(0, Step.UPGRADE));
     return steps;
   }
 
