@@ -85,6 +85,8 @@ public final class LeaseLoadCommand implements Callable<Integer> {
     AtomicLong lost = new AtomicLong();
     try (QuorateClient keeper = target.open();
         QuorateClient writer = target.open()) {
+      // The first request of a JVM loads its classes and connects, which is no latency of a grant.
+      keeper.leases().timeToLive(1, /* keys= */ false).join();
       List<Session> sessions = grant(keeper, lost);
       ProcessCost before = ProcessCost.of(pids);
       TimeUnit.SECONDS.sleep(seconds);

@@ -87,7 +87,8 @@ public final class ReplicaLeases {
     return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
   }
 
-  long count() {
+  /** Returns the number of leases that the region owns. Thread-safe. */
+  public long count() {
     return count.get();
   }
 

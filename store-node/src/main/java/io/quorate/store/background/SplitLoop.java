@@ -79,6 +79,7 @@ public final class SplitLoop implements AutoCloseable {
   // Confined to the thread.
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private final Map<RegionId, Long> postponedAt = new HashMap<>();
+  private Set<RegionId> withManyLeases = Set.of();
   private long loadCheckedAt;
 
   /** @param busyRegions receives the load of the led regions */
@@ -93,6 +94,7 @@ public final class SplitLoop implements AutoCloseable {
 
   public void start() {
     loadCheckedAt = System.nanoTime();
+    thread.task("flush before splits", this::flushBeforeSplitByLeases).every(config.sizeEvery());
     thread.task("check of the region sizes", this::checkSizes).every(config.sizeEvery());
     thread.task("check of the region loads", this::checkLoad).every(config.loadEvery());
   }
@@ -147,6 +149,20 @@ public final class SplitLoop implements AutoCloseable {
       return;
     }
     split(region, epoch, keys, "size " + size.bytes() + " B, " + size.keys() + " keys");
+  }
+
+  /**
+   * A split stops its region until the store has flushed its memtables (decision 34). A burst of
+   * grants reaches the limit within seconds, so each replica flushes ahead while it still serves.
+   */
+  private void flushBeforeSplitByLeases() {
+    Set<RegionId> before = withManyLeases;
+    withManyLeases = ids(engine.regions().stream()
+        .filter(region -> region.storedLeases() > Protocol.MAX_LEASES_PER_REGION / 2)
+        .toList());
+    if (!before.containsAll(withManyLeases)) {
+      engine.database().sync();
+    }
   }
 
   /**
