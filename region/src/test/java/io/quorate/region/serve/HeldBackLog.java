@@ -100,6 +100,13 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
     commits.remove().run();
   }
 
+  /** Commits and applies proposals until none is pending. */
+  void commitAll() {
+    while (!commits.isEmpty()) {
+      commit();
+    }
+  }
+
   @Override
   public CompletableFuture<EntryResult> propose(byte[] data, long expectedTerm) {
     proposed.add(

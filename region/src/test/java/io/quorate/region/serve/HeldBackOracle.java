@@ -13,6 +13,12 @@ final class HeldBackOracle implements Oracle {
   private final Oracle inner = new CountingOracle();
   private final List<Runnable> pendingRequests = new ArrayList<>();
   private boolean silent;
+  private long featureLevel = inner.newestKnown().featureLevel();
+
+  /** Sets the feature level by which requests are admitted. */
+  void setFeatureLevel(long level) {
+    featureLevel = level;
+  }
 
   /** Sets whether responses to later requests are delayed. */
   void beSilent(boolean now) {
@@ -47,6 +53,8 @@ final class HeldBackOracle implements Oracle {
 
   @Override
   public OracleState newestKnown() {
-    return inner.newestKnown();
+    OracleState known = inner.newestKnown();
+    return new OracleState(
+        known.revision(), known.compacted(), known.authRevision(), featureLevel, known.term());
   }
 }

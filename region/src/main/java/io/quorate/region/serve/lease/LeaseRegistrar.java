@@ -104,7 +104,10 @@ public final class LeaseRegistrar {
   public void admit(Call call) {
     LeaseWrite write = new LeaseWrite(call);
     call.onOutcome(write);
-    register(write);
+    // The registrations of a proposed attempt precede it in the log, although they are not applied.
+    if (!writes.join(call)) {
+      register(write);
+    }
   }
 
   private void register(LeaseWrite write) {

@@ -2,11 +2,12 @@ package io.quorate.region.serve.write;
 
 import io.quorate.model.RegionError;
 import io.quorate.region.command.Command;
-import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.Outcome;
-import io.quorate.region.command.Put;
 import io.quorate.region.command.Result;
-import io.quorate.region.command.Txn;
+import io.quorate.region.command.txn.CommitWithAppend;
+import io.quorate.region.command.txn.OnePhaseCommit;
+import io.quorate.region.command.txn.Prewrite;
+import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.serve.call.Call;
 import java.util.List;
 import java.util.Map;
@@ -21,25 +22,38 @@ final class JoinedRetries {
   /** By the position of the earlier attempt in the entry. */
   private final Map<Integer, Call> retries = new TreeMap<>();
 
-  /** Returns whether the call is a retry that can use the outcome of another attempt. */
+  /**
+   * Returns whether the call may be a retry that can use the outcome of another attempt. The steps
+   * of a two-phase commit have no idempotency key, since they name their transaction.
+   */
   static boolean mayJoin(Call call) {
-    Command command = call.command();
-    return call.idempotencyKey().repeated()
-        && call.outcomeHandler() == null
-        && (command instanceof Put || command instanceof DeleteRange || command instanceof Txn);
+    return call.idempotencyKey().repeated() || isCommitStep(call.command());
+  }
+
+  private static boolean isCommitStep(Command command) {
+    return command instanceof Prewrite
+        || command instanceof PrimaryTxnCommand.Commit
+        || command instanceof CommitWithAppend;
   }
 
   /**
-   * Returns whether the outcome holds for all attempts of the write. That needs versions with its
-   * idempotency key. A first attempt that changed nothing leaves no record, so an attempt that is
-   * still on its way could end differently.
+   * Returns whether the outcome holds for all attempts of the write. That needs locks, a decision,
+   * or versions with its idempotency key. A first attempt that changed nothing leaves no record, so
+   * an attempt that is still on its way could end differently.
    */
-  static boolean isFinal(Outcome outcome) {
-    return outcome instanceof Outcome.Done done && changedKeys(done.result());
+  static boolean isFinal(Command command, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Done done)) {
+      return false;
+    }
+    return command instanceof OnePhaseCommit commit
+        ? commit.what().writes().stream().anyMatch(write -> !write.intent().delete())
+        : isCommitStep(command) || changedKeys(done.result());
   }
 
   private static boolean changedKeys(Result result) {
     return result instanceof Result.PutDone
+        || result instanceof Result.Updated
+        || result instanceof Result.Appended
         || (result instanceof Result.Deleted deleted && deleted.deleted() > 0)
         || (result instanceof Result.TxnDone txn
             && txn.results().stream().anyMatch(JoinedRetries::changedKeys));

@@ -116,7 +116,7 @@ public final class WriteLoop implements WriteQueue {
       call.fail(context.errors().notLeader());
       return;
     }
-    if (JoinedRetries.mayJoin(call) && joinsProposal(call)) {
+    if (join(call)) {
       return;
     }
     if (queue.size() >= config.maxQueuedWrites()
@@ -128,7 +128,11 @@ public final class WriteLoop implements WriteQueue {
     queuedBytes += call.bytes();
   }
 
-  private boolean joinsProposal(Call retry) {
+  @Override
+  public boolean join(Call retry) {
+    if (!JoinedRetries.mayJoin(retry)) {
+      return false;
+    }
     for (Batch batch : inFlight.batches()) {
       if (batch.stage == Batch.Stage.PROPOSED
           && batch.inFlightBatch.term() == term
@@ -343,7 +347,7 @@ public final class WriteLoop implements WriteQueue {
   }
 
   private void respondToRetry(Call retry, Outcome ofEarlierAttempt) {
-    if (JoinedRetries.isFinal(ofEarlierAttempt)) {
+    if (JoinedRetries.isFinal(retry.command(), ofEarlierAttempt)) {
       responder.respond(retry, ofEarlierAttempt);
     } else {
       queueAgain(retry);
