@@ -31,6 +31,7 @@ import site.ycsb.generator.ZipfianGenerator;
     description = {
       "Closed-loop transactions through the Java SDK, compared with single puts.",
       "put: one key. bare: one key without an idempotency key, so the client cannot retry it. near: two adjacent keys in one region. far: two random keys, mostly in two regions.",
+      "hot-near: a new key and, beside it, a key that all clients write. hot-far: the same, with the common key at the other end of the keys.",
       "add: adds 1 to a random counter. append: puts a sequential key under one prefix.",
       "transfer: reads and writes two random counters. Every attempt after the first counts as an abort."
     },
@@ -42,6 +43,8 @@ public final class TxnLoadCommand implements Callable<Integer> {
     BARE,
     NEAR,
     FAR,
+    HOT_NEAR,
+    HOT_FAR,
     TRANSFER,
     ADD,
     APPEND
@@ -58,7 +61,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "put,near,far,transfer",
       description =
-          "One or more of put, bare, near, far, transfer, add, append (default ${DEFAULT-VALUE}).")
+          "One or more of put, bare, near, far, hot-near, hot-far, transfer, add, append (default ${DEFAULT-VALUE}).")
   List<String> operations = List.of();
 
   @Option(
@@ -99,7 +102,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
         bare.add(target.open(config -> config.withRetriedWrites(false)));
       }
       for (String operation : operations) {
-        Kind kind = Kind.valueOf(operation.toUpperCase(Locale.ROOT));
+        Kind kind = Kind.valueOf(operation.toUpperCase(Locale.ROOT).replace('-', '_'));
         for (int count : clients) {
           TxnTally tally = new TxnTally();
           LoadResult result = new LoadGenerator(count)
@@ -153,6 +156,13 @@ public final class TxnLoadCommand implements Callable<Integer> {
               .then(TxnOp.put(first, value), TxnOp.put(second, value))
               .commit();
         };
+      case HOT_NEAR, HOT_FAR ->
+        random -> client
+            .txn()
+            .then(
+                TxnOp.put(Bytes.utf8("item/" + random.nextLong(Long.MAX_VALUE)), value),
+                TxnOp.put(Bytes.utf8(kind == Kind.HOT_NEAR ? "item/last" : "zone/last"), value))
+            .commit();
       case TRANSFER ->
         random -> {
           Bytes from = key(random);

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * An etcd-style transaction that has been evaluated at a start revision, and has written nothing
@@ -60,6 +62,24 @@ record AttemptPlan(
     return ConflictException.accessing(
             reads.fetch(compared, into), () -> List.copyOf(compared.whole().keySet()))
         .thenApply(none -> TxnPath.of(txn, into::meets));
+  }
+
+  /**
+   * Returns the writes, and marks as blind those of contended keys that the transaction has not
+   * read. Other puts are not marked, since a blind primary costs its region a dedupe record.
+   */
+  List<KeyWrite> writes(Predicate<Bytes> contended) {
+    if (!reads.requests().hasKeyOperations()
+        || writes.stream().map(KeyWrite::key).noneMatch(contended)) {
+      return writes;
+    }
+    ReadSet read =
+        new ReadSet(Stream.concat(readSet.stream(), TxnReads.ofPath(path).whole().keySet().stream())
+            .toList());
+    return writes.stream()
+        .map(write ->
+            contended.test(write.key()) && !read.contains(write.key()) ? write.asBlind() : write)
+        .toList();
   }
 
   /**

@@ -64,6 +64,7 @@ final class CommitSession {
   private final Coordinator coordinator;
   private final Function<List<Part>, CompletableFuture<Void>> whileLocked;
   private final CompletableFuture<Verdict> outcome = new CompletableFuture<>();
+  private final CompletableFuture<Void> commitSent = new CompletableFuture<>();
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger pending = new AtomicInteger();
 
@@ -110,6 +111,11 @@ final class CommitSession {
       coordinator.begin(parts).forEach(this::execute);
     });
     return outcome;
+  }
+
+  /** Returns a future that completes when the commit was sent to the primary, if it ever is. */
+  CompletableFuture<Void> commitSent() {
+    return commitSent;
   }
 
   /**
@@ -200,6 +206,7 @@ final class CommitSession {
       request(
           commit.part(),
           () -> requests.commitPrimary(head, commit.part(), commit.revision(), deadlineNanos));
+      commitSent.complete(null);
     } else if (step instanceof CommitStep.Commit commit) {
       request(
           commit.part(),
@@ -318,7 +325,8 @@ final class CommitSession {
     verdict = decided;
     inBackground = context.background().tryAcquire();
     if (inBackground) {
-      outcome.complete(decided);
+      // After the requests that release the other locks, so that the next prewrites follow them.
+      post(() -> outcome.complete(decided));
     }
   }
 

@@ -4,9 +4,9 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.CommitStep.Conflict;
-import io.quorate.client.txn.CommitStep.Done;
 import io.quorate.client.txn.CommitStep.Refusal;
 import io.quorate.client.txn.CommitStep.Verdict;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 final class Committer {
   /** Upper bound for the size of a commit request without its keys and its append. */
   private static final int COMMIT_BYTES = 256;
+
+  /** A committed attempt with its commit revision. */
+  record Done(TransactionId id, long revision) {}
 
   private final CommitSession.Context context;
   private final CommitRequests requests;
@@ -63,10 +66,9 @@ final class Committer {
    * Commits known writes.
    *
    * @param condition must succeed before the commit; the keys are locked meanwhile
-   * @return the commit revision; fails with {@link ConflictException} if the transaction can run
-   *     again
+   * @return fails with {@link ConflictException} if the transaction can run again
    */
-  CompletableFuture<Long> commit(
+  CompletableFuture<Done> commit(
       Attempt attempt,
       long start,
       List<KeyWrite> writes,
@@ -77,9 +79,9 @@ final class Committer {
             send(attempt, start, writes, readSet, condition, deadlineNanos),
             () -> Stream.concat(readSet.stream(), writes.stream().map(Committer::mayLock))
                 .toList())
-        .thenApply(revision -> {
+        .thenApply(done -> {
           retryBackoff.onCommitted(attempt);
-          return revision;
+          return done;
         });
   }
 
@@ -90,7 +92,7 @@ final class Committer {
         : write.keys();
   }
 
-  private CompletableFuture<Long> send(
+  private CompletableFuture<Done> send(
       Attempt attempt,
       long start,
       List<KeyWrite> writes,
@@ -108,30 +110,86 @@ final class Committer {
         .thenCompose(fits -> new RegionPartitioner(
                 requests, limits.partBytes(), writes, reads, deadlineNanos)
             .partition())
-        .thenCompose(parts -> {
-          TransactionId id = new TransactionId(attempt.id(), start, primary.key());
-          Head head = new Head(id, limits.lockTtl().toMillis(), Part.spans(parts));
-          return parts.size() == 1 && !primary.isAppend()
-              ? condition.thenCompose(met -> atOnce(attempt, head, parts.get(0), deadlineNanos))
-              : inTwoPhases(head, parts, writes, condition, deadlineNanos);
-        });
+        .thenCompose(parts -> parts.size() == 1 && !primary.isAppend()
+            ? condition.thenCompose(met ->
+                atOnce(attempt, head(attempt, start, primary, parts), parts.get(0), deadlineNanos))
+            : latch(attempt, writes, deadlineNanos)
+                .thenCompose(hot -> inTwoPhases(
+                    head(attempt, start, hot.orElse(primary), parts),
+                    hot.isPresent(),
+                    parts,
+                    writes,
+                    condition,
+                    deadlineNanos)));
   }
 
-  private CompletableFuture<Long> inTwoPhases(
+  private Head head(Attempt attempt, long start, KeyWrite primary, List<Part> parts) {
+    return new Head(
+        new TransactionId(attempt.id(), start, primary.key()),
+        limits.lockTtl().toMillis(),
+        Part.spans(parts));
+  }
+
+  /**
+   * Takes the latches of the keys that an attempt is about to lock. If it writes a taken key
+   * blindly, it waits: its prewrite would be refused now, and is still valid later. An attempt with
+   * a turn or a reservation does not wait, since the holder of the latch may wait for these.
+   *
+   * @return the blind write for which the attempt had to compete, if it can be the primary
+   */
+  private CompletableFuture<Optional<KeyWrite>> latch(
+      Attempt attempt, List<KeyWrite> writes, long deadlineNanos) {
+    if (writes.size() > RetryBackoff.LATCHES_MAX || !attempt.reserved().isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    List<Bytes> keys = writes.stream().map(KeyWrite::key).toList();
+    boolean latched = retryBackoff.latches().tryAcquire(keys, attempt.id());
+    Optional<KeyWrite> hot = writes.stream()
+        .filter(write -> write.blind() && isContended(attempt, write.key()))
+        .findFirst();
+    return (latched || hot.isEmpty() || !attempt.contended().isEmpty()
+            ? CompletableFuture.allOf()
+            : retryBackoff.queueForLatches(attempt, keys, deadlineNanos))
+        .thenApply(done -> hot.filter(write -> !primary(writes).isAppend()));
+  }
+
+  /** Returns whether another transaction writes the key, or has done so in an earlier attempt. */
+  boolean isContended(Attempt attempt, Bytes key) {
+    return attempt.contended().containsKey(key)
+        || retryBackoff.latches().isTaken(key, attempt.id());
+  }
+
+  /**
+   * @param hotPrimary whether others wait for the latch of the primary key. The next of them gets
+   *     it when the commit is sent, so that its prewrite follows in the same round of the log
+   */
+  private CompletableFuture<Done> inTwoPhases(
       Head head,
+      boolean hotPrimary,
       List<Part> parts,
       List<KeyWrite> writes,
       CompletableFuture<Void> condition,
       long deadlineNanos) {
+    TransactionId id = head.id();
     CommitSession session = new CommitSession(context, head, deadlineNanos, locked -> condition);
+    if (hotPrimary) {
+      Futures.ignore(session
+          .commitSent()
+          .thenRun(() -> retryBackoff.latches().release(id.id(), id.primary())));
+    }
     CompletableFuture<CommitStep.Verdict> outcome = session.run(parts);
     session.abortOnFailure(condition);
     return outcome.thenCompose(verdict -> {
       if (condition.isCompletedExceptionally()) {
         condition.join();
       }
-      return Verdicts.revision(requests, head.id(), verdict, writes);
+      return result(id, verdict, writes);
     });
+  }
+
+  private CompletableFuture<Done> result(TransactionId id, Verdict verdict, List<KeyWrite> writes) {
+    return Verdicts.revision(requests, id, verdict, writes)
+        .thenApply(revision -> new Done(id, revision));
   }
 
   /**
@@ -153,7 +211,7 @@ final class Committer {
    * Returns the write of the primary key. An append must be it. A blind write costs its region a
    * dedupe record.
    */
-  static KeyWrite primary(List<KeyWrite> writes) {
+  private static KeyWrite primary(List<KeyWrite> writes) {
     return writes.stream()
         .filter(KeyWrite::isAppend)
         .findFirst()
@@ -161,7 +219,7 @@ final class Committer {
         .orElse(writes.get(0));
   }
 
-  private CompletableFuture<Long> atOnce(
+  private CompletableFuture<Done> atOnce(
       Attempt attempt, Head head, Part part, long deadlineNanos) {
     return requests.atOnce(head, part, deadlineNanos).thenCompose(event -> {
       if (event instanceof CommitEvent.Moved) {
@@ -175,7 +233,7 @@ final class Committer {
       }
       Verdict verdict;
       if (event instanceof CommitEvent.Committed committed) {
-        verdict = new Done(committed.revision());
+        verdict = new CommitStep.Done(committed.revision());
       } else if (event instanceof CommitEvent.Locked locked) {
         verdict = new Conflict("another transaction holds a lock", locked.locks());
       } else if (event instanceof CommitEvent.Conflicted conflicted) {
@@ -185,7 +243,7 @@ final class Committer {
       } else {
         throw new IllegalStateException("a one-phase transaction returned " + event);
       }
-      return Verdicts.revision(requests, head.id(), verdict, part.writes());
+      return result(head.id(), verdict, part.writes());
     });
   }
 

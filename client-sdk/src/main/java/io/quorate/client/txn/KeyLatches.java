@@ -12,14 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Orders the transactions of one client that read and write the same keys, without requests. An
- * attempt takes all its latches at once, so a waiting one blocks no other, and attempts on
- * different keys run in parallel. Latches only save attempts that would fail: regions decide
- * conflicts. Thread-safe.
+ * Orders the transactions of one client that write the same keys, without requests. An attempt
+ * takes all its latches at once, so a waiting one blocks no other, and attempts on different keys
+ * run in parallel. Latches only save attempts that would fail: regions decide conflicts.
+ * Thread-safe.
  */
 final class KeyLatches {
   /**
@@ -52,6 +55,14 @@ final class KeyLatches {
   /** The waiting attempts of each key, oldest first. */
   @GuardedBy("this")
   private final Map<Bytes, Set<Waiter>> queues = new HashMap<>();
+
+  /**
+   * Attempts whose wait has ended. One thread at a time continues them, so that those that end
+   * immediately cause no recursion.
+   */
+  private final Queue<Waiter> woken = new ConcurrentLinkedQueue<>();
+
+  private final AtomicInteger wakeUps = new AtomicInteger();
 
   /** Returns whether another attempt has the latch of a key. */
   synchronized boolean isTaken(Bytes key, Bytes attempt) {
@@ -151,6 +162,15 @@ final class KeyLatches {
     wake(granted);
   }
 
+  /** Releases one latch of an attempt, if it has it. */
+  void release(Bytes attempt, Bytes key) {
+    List<Waiter> granted;
+    synchronized (this) {
+      granted = holders.remove(key, attempt) ? grant(List.of(key)) : List.of();
+    }
+    wake(granted);
+  }
+
   /**
    * Grants latches to the first waiting attempt, and to those in the queues of the keys. Visits no
    * queue of a taken key.
@@ -193,7 +213,12 @@ final class KeyLatches {
     }
   }
 
-  private static void wake(List<Waiter> granted) {
-    granted.forEach(waiter -> waiter.granted.complete(null));
+  private void wake(List<Waiter> granted) {
+    woken.addAll(granted);
+    if (!granted.isEmpty() && wakeUps.getAndAdd(granted.size()) == 0) {
+      do {
+        woken.remove().granted.complete(null);
+      } while (wakeUps.decrementAndGet() > 0);
+    }
   }
 }

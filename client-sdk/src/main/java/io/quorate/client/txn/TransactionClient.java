@@ -216,6 +216,7 @@ public final class TransactionClient {
     return committer
         .commit(
             attempt, start, work.writes(), work.readSet(), CompletableFuture.allOf(), deadlineNanos)
+        .thenApply(Committer.Done::revision)
         .exceptionallyCompose(failure -> {
           if (!(Futures.cause(failure) instanceof ConflictException conflict)
               || !concernsOnlyBlindWrites(conflict.conflict(), work)) {
@@ -357,18 +358,18 @@ public final class TransactionClient {
     if (tooMuch.isPresent()) {
       return CompletableFuture.failedFuture(tooMuch.get());
     }
+    List<KeyWrite> writes = plan.writes(key -> committer.isContended(attempt, key));
     return committer
-        .commit(
-            attempt, reads.start(), plan.writes(), plan.readSet(), condition, reads.deadlineNanos())
-        .thenCompose(revision -> readUpdated(attempt, reads, plan.writes(), revision)
-            .thenApply(updated -> plan.result(revision, updated)));
+        .commit(attempt, reads.start(), writes, plan.readSet(), condition, reads.deadlineNanos())
+        .thenCompose(done -> readUpdated(done, reads, writes)
+            .thenApply(updated -> plan.result(done.revision(), updated)));
   }
 
   /** Reads the numbers that the blind updates of a committed transaction have written. */
   private CompletableFuture<Map<Bytes, KeyValue>> readUpdated(
-      Attempt attempt, StartReads reads, List<KeyWrite> writes, long revision) {
+      Committer.Done done, StartReads reads, List<KeyWrite> writes) {
     RangeOptions options =
-        RangeOptions.DEFAULT.at(revision).withBelowCompacted().withoutCount();
+        RangeOptions.DEFAULT.at(done.revision()).withBelowCompacted().withoutCount();
     List<Bytes> keys = writes.stream()
         .filter(write -> write.blind() && write.evaluated() instanceof TxnOp.Update)
         .map(KeyWrite::key)
@@ -385,9 +386,8 @@ public final class TransactionClient {
                 .thenApply(found -> found.kvs().stream().findFirst()))
         .exceptionally(failure -> {
           throw OutcomeUnknownException.of(
-              new TransactionId(
-                  attempt.id(), reads.start(), Committer.primary(writes).key()),
-              "the transaction was committed at revision " + revision
+              done.id(),
+              "the transaction was committed at revision " + done.revision()
                   + ", but its new numbers could not be read: "
                   + Futures.cause(failure).getMessage());
         });

@@ -36,6 +36,30 @@ final class KeyLatchesTest {
   }
 
   @Test
+  void oneLatchIsPassedOnBeforeTheOthers() {
+    assertThat(latches.tryAcquire(List.of(A, B), attempt(0))).isTrue();
+    CompletableFuture<Void> next = latches.acquire(List.of(A), attempt(1));
+    latches.release(attempt(0), A);
+    assertThat(next).isDone();
+    assertThat(latches.isTaken(B, attempt(1))).isTrue();
+    latches.release(attempt(0));
+    assertThat(latches.isTaken(A, attempt(2))).isTrue();
+  }
+
+  /** As when the client is closed. */
+  @Test
+  void aLongQueueOfAttemptsThatEndAtOnceIsServedWhole() {
+    assertThat(latches.tryAcquire(List.of(A), attempt(0))).isTrue();
+    CompletableFuture<Void> last = CompletableFuture.allOf();
+    for (int i = 1; i <= 20_000; i++) {
+      Bytes id = attempt(i);
+      last = latches.acquire(List.of(A), id).thenRun(() -> latches.release(id));
+    }
+    latches.release(attempt(0));
+    assertThat(last).isCompleted();
+  }
+
+  @Test
   void aFormerHolderDoesNotReleaseASeizedLatch() {
     assertThat(latches.tryAcquire(List.of(A), attempt(0))).isTrue();
     CompletableFuture<Void> waiting = latches.acquire(List.of(A), attempt(1));

@@ -9,6 +9,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +88,25 @@ class ContentionSimulation {
     assertThat(many).allMatch(one -> one.leastShare() > 0.3);
   }
 
+  /** Without latches before the prewrite, nearly every transaction is rolled back once. */
+  @Test
+  void writersOfOneCommonKeyMostlyFollowEachOtherWithoutConflicts() {
+    for (boolean functions : List.of(true, false)) {
+      Run run = new Run(databases, 64, 2);
+      Result many = run.playCommonKey(1, functions);
+      assertThat(run.rollbacks).as("%s", many).isLessThan(many.done() * 2 / 3);
+      assertThat(many.leastShare()).as("%s", many).isGreaterThan(0.3);
+    }
+  }
+
+  @Test
+  void writersOfOneCommonKeyInSeveralProcessesAllGoOn() {
+    Result alone = new Run(databases, 1, 2).playCommonKey(1, /* functions= */ false);
+    Result many = new Run(databases, 64, 2).playCommonKey(3, /* functions= */ false);
+    assertThat(many.done()).as("%s beside %s", many, alone).isGreaterThan(alone.done() / 2);
+    assertThat(many.leastShare()).as("%s", many).isGreaterThan(0.3);
+  }
+
   @Test
   void aDeletionOverRegionsSucceedsBesidePlainWritesWhichGoOn() {
     new Run(databases, 0, 16).deleteBesideWriters();
@@ -128,6 +149,8 @@ class ContentionSimulation {
     private final int keys;
     private final long[] done;
     private long attempts;
+    private long rollbacks;
+    private SimWire.Weather weather = SimWire.Weather.FINE;
     private boolean over;
     private boolean disturbed;
 
@@ -150,6 +173,49 @@ class ContentionSimulation {
       for (int number = 0; number < done.length; number++) {
         begin(number);
       }
+      return measure();
+    }
+
+    /**
+     * Each client puts an item in the first region and a common key in the second.
+     *
+     * @param processes number of transaction clients that the clients share
+     * @param functions whether they use {@code transact} instead of etcd's transactions
+     */
+    Result playCommonKey(int processes, boolean functions) {
+      // Unlike on a stream, a prewrite can still pass the commit that was sent at the same moment.
+      weather = new SimWire.Weather(0, 0, 0, 0, 10_000, 1500);
+      split(2);
+      List<TransactionClient> shared =
+          IntStream.range(0, processes).mapToObj(this::client).toList();
+      for (int number = 0; number < done.length; number++) {
+        putWithCommonKey(shared.get(number % processes), number, functions);
+      }
+      return measure();
+    }
+
+    private void putWithCommonKey(TransactionClient transactions, int number, boolean function) {
+      Bytes item = key(0).concat(Bytes.utf8("/" + number + "/" + done[number]));
+      Txn txn =
+          new Txn(List.of(), List.of(TxnOp.put(item, item), TxnOp.put(key(1), item)), List.of());
+      CompletableFuture<?> committed = function
+          ? transactions.transact(
+              tx -> {
+                tx.put(item, item);
+                tx.put(key(1), item);
+                return CompletableFuture.completedFuture(true);
+              },
+              SimTxnCalls.never())
+          : transactions.commit(txn, SimTxnCalls.never());
+      Futures.ignore(committed.thenRun(() -> {
+        if (!over) {
+          done[number]++;
+          scheduler.execute(() -> putWithCommonKey(transactions, number, function));
+        }
+      }));
+    }
+
+    private Result measure() {
       scheduler.runFor(1000 * MILLISECOND);
       over = true;
       long all = Arrays.stream(done).sum();
@@ -219,17 +285,16 @@ class ContentionSimulation {
     }
 
     private SimWire wire(int number) {
-      return new SimWire(cluster, SimWire.Weather.FINE, number + 1, new SimProcess(scheduler));
+      return new SimWire(cluster, weather, number + 1, new SimProcess(scheduler));
     }
 
     private TransactionClient client(int number) {
       SimTxnCalls calls = new SimTxnCalls(wire(number), oracle.port(1), number + 1);
       return new TransactionClient(
-          calls,
-          calls.resolver(),
-          TransactionLimits.defaults(),
-          Duration.ofSeconds(10),
-          step -> true);
+          calls, calls.resolver(), TransactionLimits.defaults(), Duration.ofSeconds(10), step -> {
+            rollbacks += step instanceof CommitStep.RollBack ? 1 : 0;
+            return true;
+          });
     }
 
     private void begin(int number) {
