@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,20 +39,26 @@ public final class DuetCommand implements Callable<Integer> {
       names = "--old",
       required = true,
       split = ",",
-      description = "Client addresses of the old build's servers.")
+      description = "Client addresses of the old build's stores.")
   private List<String> oldEndpoints = List.of();
 
-  @Option(names = "--old-pids", required = true, split = ",", description = "Their process ids.")
+  @Option(names = "--old-pd", description = "Address of its placement driver. Default: --old.")
+  private @Nullable String oldPlacement;
+
+  @Option(names = "--old-pids", required = true, split = ",", description = "Its process ids.")
   private List<Long> oldPids = List.of();
 
   @Option(
       names = "--new",
       required = true,
       split = ",",
-      description = "Client addresses of the new build's servers.")
+      description = "Client addresses of the new build's stores.")
   private List<String> newEndpoints = List.of();
 
-  @Option(names = "--new-pids", required = true, split = ",", description = "Their process ids.")
+  @Option(names = "--new-pd", description = "Address of its placement driver. Default: --new.")
+  private @Nullable String newPlacement;
+
+  @Option(names = "--new-pids", required = true, split = ",", description = "Its process ids.")
   private List<Long> newPids = List.of();
 
   @Option(
@@ -64,7 +71,7 @@ public final class DuetCommand implements Callable<Integer> {
       names = "--loads",
       required = true,
       split = ",",
-      description = "Any of put, get, range, control-plane.")
+      description = "Any of put, new-key, get, range, control-plane.")
   private List<String> loads = List.of();
 
   @Option(
@@ -102,8 +109,8 @@ public final class DuetCommand implements Callable<Integer> {
     }
     List<Load> chosen = loads.stream().map(Load::named).toList();
     int round = 1 + recorded().stream().mapToInt(Window::round).max().orElse(0);
-    try (LoadedCluster baseline = new LoadedCluster(oldEndpoints, oldPids, data);
-        LoadedCluster candidate = new LoadedCluster(newEndpoints, newPids, data)) {
+    try (LoadedCluster baseline = connect(oldPlacement, oldEndpoints, oldPids);
+        LoadedCluster candidate = connect(newPlacement, newEndpoints, newPids)) {
       for (Load load : chosen) {
         for (Window window : measure(load, round, baseline, candidate)) {
           Files.writeString(
@@ -121,6 +128,12 @@ public final class DuetCommand implements Callable<Integer> {
     System.out.println(Comparison.HEADER);
     comparisons.forEach(load -> System.out.println(load.row()));
     return Comparison.verdict(comparisons).exitCode();
+  }
+
+  private LoadedCluster connect(@Nullable String placement, List<String> endpoints, List<Long> pids)
+      throws IOException {
+    return new LoadedCluster(
+        placement == null ? String.join(",", endpoints) : placement, endpoints, pids, data);
   }
 
   private List<Window> measure(

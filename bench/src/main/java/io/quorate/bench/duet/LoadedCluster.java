@@ -21,7 +21,7 @@ final class LoadedCluster implements AutoCloseable {
   private static final int CREATES_IN_FLIGHT = 512;
 
   /**
-   * Six servers that have just started saturate a small machine for seconds. A duet does not judge
+   * Two clusters that have just started saturate a small machine for seconds. A duet does not judge
    * latency.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -31,6 +31,7 @@ final class LoadedCluster implements AutoCloseable {
   /** The loads that a duet can compare. */
   enum Load {
     PUT,
+    NEW_KEY,
     GET,
     RANGE,
     CONTROL_PLANE;
@@ -39,8 +40,8 @@ final class LoadedCluster implements AutoCloseable {
       return Arrays.stream(values())
           .filter(load -> load.label().equals(name))
           .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException(
-              "there is no load '" + name + "': choose from put, get, range, control-plane"));
+          .orElseThrow(() -> new IllegalArgumentException("there is no load '" + name
+              + "': choose from put, new-key, get, range, control-plane"));
     }
 
     String label() {
@@ -56,20 +57,24 @@ final class LoadedCluster implements AutoCloseable {
   private @Nullable ControlPlane plane;
   private ThreadTimes times;
 
-  /** @param endpoints addresses of servers, each with a store and a placement driver on one port */
-  LoadedCluster(List<String> endpoints, List<Long> pids, DataSet data) throws IOException {
+  /**
+   * @param placement address of a placement driver
+   * @param endpoints client addresses of the stores
+   */
+  LoadedCluster(String placement, List<String> endpoints, List<Long> pids, DataSet data)
+      throws IOException {
     this.endpoints = endpoints;
     this.pids = pids;
     this.times = ThreadTimes.read(pids);
-    this.store = new AsyncStore.Sdk(QuorateClient.open(
-        ClientConfig.of(String.join(",", endpoints)).withTimeouts(TIMEOUT, ATTEMPT_TIMEOUT)));
+    this.store = new AsyncStore.Sdk(
+        QuorateClient.open(ClientConfig.of(placement).withTimeouts(TIMEOUT, ATTEMPT_TIMEOUT)));
     this.keys = new KeyRequests(store, data, /* zipfian= */ false);
   }
 
   /** Writes the data of a load, and returns its request. Blocks. */
   LoadGenerator.Request prepare(Load load, ControlPlaneOptions options)
       throws InterruptedException {
-    if (load != Load.CONTROL_PLANE && !keysCreated) {
+    if (load != Load.CONTROL_PLANE && load != Load.NEW_KEY && !keysCreated) {
       long failed = keys.createAll(new LoadGenerator(CREATES_IN_FLIGHT));
       if (failed > 0) {
         throw new IllegalStateException(failed + " keys could not be written to " + endpoints);
@@ -78,6 +83,7 @@ final class LoadedCluster implements AutoCloseable {
     }
     return switch (load) {
       case PUT -> keys::put;
+      case NEW_KEY -> keys::putNew;
       case GET -> keys::get;
       case RANGE -> keys::range;
       case CONTROL_PLANE -> {

@@ -4,6 +4,7 @@ import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.ycsb.AsyncStore;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
 
@@ -14,6 +15,7 @@ public final class KeyRequests {
   private final AsyncStore store;
   private final DataSet data;
   private final ToIntFunction<SplittableRandom> draw;
+  private final AtomicInteger newKeys = new AtomicInteger();
   private final AtomicLong misses = new AtomicLong();
 
   public KeyRequests(AsyncStore store, DataSet data, boolean zipfian) {
@@ -34,6 +36,12 @@ public final class KeyRequests {
 
   public CompletableFuture<?> put(SplittableRandom random) {
     int number = draw.applyAsInt(random);
+    return store.put(data.key(number), data.value(number, random));
+  }
+
+  /** Puts a key that lies between those of the data set, and that no earlier call has put. */
+  public CompletableFuture<?> putNew(SplittableRandom random) {
+    int number = data.keys() + newKeys.getAndIncrement();
     return store.put(data.key(number), data.value(number, random));
   }
 
