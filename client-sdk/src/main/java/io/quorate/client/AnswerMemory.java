@@ -33,6 +33,11 @@ public interface AnswerMemory {
     return 0;
   }
 
+  /** Returns whether the caller has left. Its requests are then not sent, and not sent again. */
+  default boolean isOver() {
+    return false;
+  }
+
   /** Adds the size of a part of a range, and returns the part. */
   default RangeResult count(RangeResult part) {
     if (this != UNLIMITED) {

@@ -42,7 +42,15 @@ public final class InlineClient {
   }
 
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-    return client.execute(new TxnOp.Put(key, value, options), RequestOptions.INLINE);
+    return put(key, value, options, AnswerMemory.UNLIMITED);
+  }
+
+  /** Same, for a caller that may leave before the put is sent. */
+  public CompletableFuture<PutResult> put(
+      Bytes key, Bytes value, PutOptions options, AnswerMemory memory) {
+    return client
+        .operations()
+        .execute(new TxnOp.Put(key, value, options), RequestOptions.INLINE, memory);
   }
 
   public CompletableFuture<DeleteResult> deleteRange(KeyRange range, DeleteOptions options) {

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,38 @@ class QuorateClientTest {
         .isEqualTo(new KeyValue(key("a"), key("2"), first.revision(), second.revision(), 2, 0));
     assertThat(kv.delete(key("a")).deleted()).isEqualTo(1);
     assertThat(kv.get(key("a"))).isEmpty();
+  }
+
+  @Test
+  void theRequestOfACallerThatHasLeftIsNotSentAgain() {
+    SimStore store = cluster.leaderOf("a");
+    AnswerMemory untilTheFirstAttempt = new AnswerMemory() {
+      @Override
+      public void add(long bytes) {}
+
+      @Override
+      public boolean isOver() {
+        return !store.seen().isEmpty();
+      }
+    };
+    store.fault(request -> SimStore.Outcome.BUSY);
+    assertThat(new InlineClient(client)
+            .put(key("a"), key("1"), PutOptions.DEFAULT, untilTheFirstAttempt))
+        .failsWithin(Duration.ofSeconds(30))
+        .withThrowableThat()
+        .withMessageContaining("the caller has left");
+    assertThat(store.seen()).hasSize(1);
+  }
+
+  @Test
+  void aRangeThatOutlastsAnAttemptGetsAllTheRemainingTime() {
+    SimStore store = cluster.leaderOf("a");
+    AtomicBoolean first = new AtomicBoolean(true);
+    store.fault(request -> first.getAndSet(false) ? SimStore.Outcome.SWALLOW : null);
+    client.blocking().range(KeyRange.of(key("a"), key("b")));
+    List<Request> seen = store.seen();
+    assertThat(seen.get(0).getTimeoutMs()).isLessThan(30_000);
+    assertThat(seen.get(seen.size() - 1).getTimeoutMs()).isGreaterThan(30_000);
   }
 
   @Test

@@ -290,7 +290,8 @@ public final class RangeScan {
     return regions.execute(
         new RegionOperation.RangePart(part, request.build(), respectsLocks),
         deadlineNanos,
-        /* direct= */ true);
+        /* direct= */ true,
+        memory);
   }
 
   /**

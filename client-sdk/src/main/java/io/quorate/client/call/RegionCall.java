@@ -1,5 +1,6 @@
 package io.quorate.client.call;
 
+import io.quorate.client.AnswerMemory;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
@@ -36,6 +37,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   private final long sequence;
   private final boolean direct;
   private final boolean hasIdempotencyKey;
+  private final AnswerMemory caller;
 
   private RegionOperation<T> operation;
   private @Nullable LockWait locks;
@@ -49,6 +51,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   private RequestTracer.Span span = RequestTracer.Span.NONE;
 
   private boolean outcomeUnknown;
+  private boolean slowScan;
   private @Nullable T value;
   private @Nullable QuorateException error;
 
@@ -68,7 +71,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       long deadlineNanos,
       long sequence,
       boolean hasIdempotencyKey,
-      boolean direct) {
+      boolean direct,
+      AnswerMemory caller) {
     this.client = client;
     this.operation = operation;
     this.startNanos = startNanos;
@@ -76,6 +80,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     this.sequence = sequence;
     this.hasIdempotencyKey = hasIdempotencyKey;
     this.direct = direct;
+    this.caller = caller;
   }
 
   /** Makes a span that ends with the call; those of stores and placement drivers belong to it. */
@@ -110,6 +115,11 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       case LEASE -> !isLeaseGrant();
       case GET, PUT, UPDATE, APPEND, DELETE, RANGE, TXN, RESTORE, IMPORT, PREWRITE -> false;
     };
+  }
+
+  @Override
+  protected boolean isAbandoned() {
+    return caller.isOver();
   }
 
   private boolean isLeaseGrant() {
@@ -171,7 +181,22 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   int countFailure(Failure failure) {
     lastFailure = failure;
+    slowScan |= operation instanceof RegionOperation.RangePart && !isGet() && ranOutOfTime(failure);
     return ++failures;
+  }
+
+  private static boolean ranOutOfTime(Failure failure) {
+    return (failure instanceof Failure.TimedOut late && late.sent())
+        || (failure instanceof Failure.Answered regionFailure
+            && regionFailure.error() instanceof RegionError.DeadlineExceeded);
+  }
+
+  /**
+   * Returns whether this is a read of many keys that has outlasted an attempt. It may just be long,
+   * and each further attempt would start it again.
+   */
+  boolean isSlowScan() {
+    return slowScan;
   }
 
   @Nullable

@@ -1,6 +1,7 @@
 package io.quorate.client.call;
 
 import io.quorate.auth.AuthError;
+import io.quorate.client.AnswerMemory;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.OutcomeUnknownException;
@@ -126,6 +127,12 @@ public final class RegionClient {
    */
   public <T> CompletableFuture<T> execute(
       RegionOperation<T> operation, long deadlineNanos, boolean direct) {
+    return execute(operation, deadlineNanos, direct, AnswerMemory.UNLIMITED);
+  }
+
+  /** Same, for a caller that may leave before the deadline. */
+  public <T> CompletableFuture<T> execute(
+      RegionOperation<T> operation, long deadlineNanos, boolean direct, AnswerMemory caller) {
     RegionCall<T> call = new RegionCall<>(
         this,
         operation,
@@ -133,7 +140,8 @@ public final class RegionClient {
         deadlineNanos,
         operation.writes() ? sequence.incrementAndGet() : 0,
         operation.hasIdempotencyKey() && config.retriesWrites(),
-        direct);
+        direct,
+        caller);
     if (config.tracer() != RequestTracer.NONE) {
       call.trace(config.tracer());
     }
@@ -274,7 +282,7 @@ public final class RegionClient {
   }
 
   private long attemptDeadline(RegionCall<?> call) {
-    if (!call.repeatable()) {
+    if (!call.repeatable() || call.isSlowScan()) {
       return call.deadlineNanos();
     }
     long timeout = config.attemptTimeout().toNanos() << Math.min(call.failures(), 10);

@@ -221,7 +221,8 @@ public final class OperationDispatcher {
               new RegionOperation.Put(
                   put.key(), Messages.put(put.key(), put.value(), put.options())),
               deadline(put.options().timeout()),
-              direct);
+              direct,
+              memory);
     }
 
     private CompletableFuture<Long> putAll(Operation.PutAll put) {
@@ -276,7 +277,8 @@ public final class OperationDispatcher {
           regions.execute(
               new RegionOperation.Delete(delete.range(), body, memory.maxResultBytes()),
               deadlineNanos,
-              direct),
+              direct,
+              memory),
           () -> published(transactions
               .commit(new Txn(List.of(), List.of(delete), List.of()), deadlineNanos, memory)
               .thenApply(result -> (DeleteResult) result.results().get(0))));
@@ -302,7 +304,7 @@ public final class OperationDispatcher {
       }
       RegionOperation.Commit commit = RegionOperation.Commit.of(txn, memory.maxResultBytes());
       return OneRegionFirst.orElse(
-          regions.execute(commit, deadlineNanos, direct),
+          regions.execute(commit, deadlineNanos, direct, memory),
           () -> OneRegionFirst.orElse(
               overRegions.get(),
               refused -> refused.code() == RefusalCode.PERMISSION_DENIED

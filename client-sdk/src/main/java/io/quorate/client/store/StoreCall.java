@@ -67,6 +67,11 @@ public abstract class StoreCall {
     return false;
   }
 
+  /** Returns whether the caller no longer waits, so that the request need not be sent. */
+  protected boolean isAbandoned() {
+    return false;
+  }
+
   /** Builds the message when the request is sent. */
   protected abstract Request.Builder request(long nowNanos);
 

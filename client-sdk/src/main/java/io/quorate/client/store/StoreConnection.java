@@ -54,6 +54,8 @@ public final class StoreConnection implements AutoCloseable {
   private static final long SCAN_PAUSE_NANOS = 500;
 
   private static final int MESSAGES_REQUESTED = 1024;
+  private static final Failure ABANDONED =
+      new Failure.Closed(/* sent= */ false, "the caller has left");
 
   private final StoreDescriptor store;
   private final LoopChannel channel;
@@ -293,6 +295,11 @@ public final class StoreConnection implements AutoCloseable {
         StoreCall call = waiting.element();
         if (call.attemptDeadlineNanos - now <= 0) {
           expire(dequeue(), /* sent= */ false);
+          continue;
+        }
+        if (call.isAbandoned()) {
+          release(dequeue(), now);
+          call.failed(ABANDONED, deliveries);
           continue;
         }
         bytes += call.bytes;

@@ -214,6 +214,7 @@ public final class CallMemory implements AnswerMemory {
     return CompletableFuture.failedFuture(ENDED.asRuntimeException());
   }
 
+  @Override
   public synchronized boolean isOver() {
     return over;
   }
@@ -229,11 +230,26 @@ public final class CallMemory implements AnswerMemory {
    */
   public AnswerMemory ofSmallResponse() {
     long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
-    return bytes -> {
+    return counting(bytes -> {
       if (used() + bytes > most) {
         throw responseMemory.exhausted();
       }
       add(bytes);
+    });
+  }
+
+  /** Returns a view of this call that counts what is read in another way. */
+  public AnswerMemory counting(AnswerMemory counter) {
+    return new AnswerMemory() {
+      @Override
+      public void add(long bytes) {
+        counter.add(bytes);
+      }
+
+      @Override
+      public boolean isOver() {
+        return CallMemory.this.isOver();
+      }
     };
   }
 

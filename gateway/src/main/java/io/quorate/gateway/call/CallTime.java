@@ -16,7 +16,22 @@ public final class CallTime {
 
   private static final Duration PREVIOUS_VALUES_TIMEOUT = Duration.ofMinutes(1);
 
+  /** So many values of the largest size pass the smallest store within the SDK's timeout. */
+  private static final int FEW_GETS = 16;
+
+  private static final Duration QUEUED_GET_TIMEOUT = Duration.ofMinutes(2);
+
   private CallTime() {}
+
+  /**
+   * Like {@link #left}, for a get. Without a deadline, one behind many others gets longer than the
+   * SDK's timeout: large values pass a store with little memory one after the other.
+   *
+   * @param ahead number of gets in progress
+   */
+  public static Optional<Duration> ofGet(int ahead) {
+    return ahead < FEW_GETS ? left() : left().or(() -> Optional.of(QUEUED_GET_TIMEOUT));
+  }
 
   /**
    * Like {@link #left}, for a write. Without a deadline, one that returns previous values gets

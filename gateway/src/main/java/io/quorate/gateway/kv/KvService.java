@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -70,7 +71,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final WriteResponses writes;
   private final RequestMemory memory;
   private final Executor disk;
-  private final LargeValueRetries retries = new LargeValueRetries();
+  private final AtomicInteger gets = new AtomicInteger();
   private final ReturnedRevisions returned = new ReturnedRevisions(2048);
   private final SerializableReads serializable =
       new SerializableReads(returned, Duration.ofSeconds(1));
@@ -116,9 +117,10 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
       RangeOptions options = timed(KvRequests.options(request), time);
       if (keys.isSingle() || keys.isEmpty() || options.countOnly()) {
-        return time.isPresent()
-            ? get(keys, options, memory)
-            : retries.read(() -> get(keys, options, memory), memory::isOver);
+        Optional<Duration> limit = CallTime.ofGet(gets.getAndIncrement());
+        return CompletableFuture.completedFuture(timed(options, limit))
+            .thenCompose(limited -> get(keys, limited, memory))
+            .whenComplete((response, failure) -> gets.decrementAndGet());
       }
       return memory
           .awaitPage()
@@ -141,9 +143,8 @@ public final class KvService extends KVGrpc.KVImplBase {
    * much is reserved.
    */
   private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
-    return small(keys, options, AnswerMemory.UNLIMITED).thenCompose(whole -> {
+    return small(keys, options, memory.counting(AnswerMemory.UNLIMITED)).thenCompose(whole -> {
       int bytes = whole.getSerializedSize();
-      retries.onResponse(bytes);
       return memory.tryHold(bytes)
           ? CompletableFuture.<Object>completedFuture(whole)
           : memory
@@ -288,7 +289,11 @@ public final class KvService extends KVGrpc.KVImplBase {
       var options = KvRequests.options(request);
       Bytes key = KvRequests.key(request);
       return inline
-          .put(key, Bytes.of(request.getValue()), time.map(options::withTimeout).orElse(options))
+          .put(
+              key,
+              Bytes.of(request.getValue()),
+              time.map(options::withTimeout).orElse(options),
+              memory)
           .thenCompose(result -> {
             returned.changed(KeyRange.single(key), result.revision());
             return writes.put(key, KvResponses.put(headers.at(result.revision()), result), memory);
