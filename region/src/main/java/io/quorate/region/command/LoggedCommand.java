@@ -1,6 +1,8 @@
 package io.quorate.region.command;
 
+import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
+import io.quorate.region.mvcc.KeyWalk;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,9 +78,36 @@ public record LoggedCommand(
     }
     ApplyResult before = replay(command, view, new ApplyPosition(index, past.revision()));
     boolean same = before.outcome() instanceof Outcome.Done && before.writes() == past.changed();
+    if (same && !wasWritten(before, view, past.revision())) {
+      // The key was used for another command. Unlike the first one, that one was checked against
+      // no lock, so its result could also miss a transaction that commits below the revision.
+      return new ApplyResult(List.of(), new Outcome.Forgotten(revision));
+    }
     // The outcome may differ: a read in the command may name a revision that was compacted since.
     return new ApplyResult(
         List.of(), same ? before.outcome() : new Outcome.Forgotten(view.lastRevision()));
+  }
+
+  /** Returns whether the region has the changes of a repeated command at its first revision. */
+  private static boolean wasWritten(ApplyResult repeated, RegionView view, long first) {
+    // Restored versions have earlier revisions.
+    return repeated.mutations().stream()
+            .filter(mutation -> mutation.version().modRevision() == first)
+            .allMatch(mutation -> view.at(mutation.key(), first).modRevision() == first)
+        && repeated.deletions().stream()
+            .allMatch(
+                deletion -> deletion.isOfLease() || wasEmptied(deletion.range(), view, first));
+  }
+
+  private static boolean wasEmptied(KeyRange range, RegionView view, long at) {
+    try (KeyWalk scan = view.walk(range, at, /* values= */ false)) {
+      while (scan.next()) {
+        if (scan.isLive() && scan.version().modRevision() < at) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /**

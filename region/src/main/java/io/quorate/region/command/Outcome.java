@@ -27,8 +27,8 @@ public sealed interface Outcome {
   record RevisionTooLow(long above) implements Outcome {}
 
   /**
-   * The idempotency key has expired, so an earlier attempt or its result can no longer be found.
-   * The command was not executed now.
+   * The idempotency key has expired or belongs to another command, so an earlier attempt or its
+   * result can no longer be found. The command was not executed now.
    *
    * @param newest a revision that new idempotency keys may use
    */

@@ -25,6 +25,7 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.Result;
+import io.quorate.region.command.Txn;
 import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
@@ -219,6 +220,24 @@ final class ReplayProperties {
         HeadHints.NONE);
     assertThat(append(List.of(new LoggedCommand(10_000, 1, key, put)), HeadHints.NONE))
         .isEqualTo(first);
+  }
+
+  @Test
+  void anotherCommandWithAUsedKeyIsNotReportedAsDone() {
+    Bytes first = Bytes.utf8("first");
+    Bytes other = Bytes.utf8("other");
+    IdempotencyKey key = new IdempotencyKey(9, 1, 2, /* repeated= */ true);
+    Put put = Put.of(first, first);
+    append(List.of(put(2, other), new LoggedCommand(3, 1, key, put)), HeadHints.NONE);
+
+    assertThat(append(
+            List.of(
+                new LoggedCommand(4, 1, key, new DeleteRange(KeyRange.ALL, true)),
+                new LoggedCommand(
+                    5, 1, key, new Txn(List.of(), List.of(put, Put.of(other, first)), List.of()))),
+            HeadHints.NONE))
+        .containsExactly(new Outcome.Forgotten(4), new Outcome.Forgotten(5));
+    assertThat(reference.head(other).modRevision()).isEqualTo(2);
   }
 
   @Test
