@@ -158,9 +158,9 @@ public final class StoreEngine implements AutoCloseable {
     this.history = gcLoop(config.cleaning());
   }
 
-  private GcLoop gcLoop(CleaningLimits cleaning) {
+  private GcLoop gcLoop(CleaningLimits limits) {
     return new GcLoop(
-        cleaning, this::gcReplicas, compactions, background, Optional.of(store.counting()));
+        limits, this::gcReplicas, compactions, background, Optional.of(store.counting()));
   }
 
   private List<GcReplica> gcReplicas() {

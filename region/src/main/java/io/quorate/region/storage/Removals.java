@@ -14,7 +14,6 @@ import java.util.List;
  * nothing after the replica has changed. Not thread-safe.
  */
 final class Removals {
-
   /** Maximum number of deletions in one write. */
   static final int BATCH_REMOVALS = 1_000;
 
