@@ -3,6 +3,7 @@ package io.quorate.store.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.admission.FairShare;
 import io.quorate.memory.RequestMemory;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
@@ -47,17 +48,21 @@ public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
     } else if (streams.size() > MAX_STREAMS) {
       stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
           "this store already has " + MAX_STREAMS + " watch streams"));
-    } else if (hasOverHalf(stream.namespace())) {
+    } else if (exceedsShare(stream.namespace())) {
       stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
-          "the namespace already has " + MAX_STREAMS / 2 + " watch streams on this store"));
+          "the namespace has used its share of this store's watch streams: close some clients"));
     }
     return stream;
   }
 
-  private boolean hasOverHalf(int namespace) {
-    return namespace != NamespaceKeys.DEFAULT
-        && streams.size() > MAX_STREAMS / 2
-        && streams.stream().filter(open -> open.namespace() == namespace).count() > MAX_STREAMS / 2;
+  private boolean exceedsShare(int namespace) {
+    int all = streams.size();
+    // Counting is not needed while one tenant could hold all streams.
+    if (namespace == NamespaceKeys.DEFAULT || FairShare.available(MAX_STREAMS, all, all) >= 0) {
+      return false;
+    }
+    long held = streams.stream().filter(open -> open.namespace() == namespace).count();
+    return FairShare.available(MAX_STREAMS, all, held) < 0;
   }
 
   private Status stopping() {
