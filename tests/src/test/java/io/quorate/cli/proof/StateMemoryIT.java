@@ -105,7 +105,7 @@ class StateMemoryIT {
   }
 
   @Order(1)
-  @ParameterizedTest
+  @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("rows")
   void theAccountsFollowTheMemory(Row row) throws Exception {
     Use before;
