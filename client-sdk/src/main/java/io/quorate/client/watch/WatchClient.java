@@ -7,13 +7,13 @@ import io.quorate.client.retry.RetryPolicy;
 import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.concurrent.Futures;
+import io.quorate.memory.ShrinkingMap;
 import io.quorate.model.KeyRange;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,9 +58,9 @@ public final class WatchClient implements AutoCloseable {
   private final Surroundings context;
   private final ScheduledExecutorService loop;
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
-  private final Set<WatchSession> sessions = new LinkedHashSet<>();
+  private final Set<WatchSession> sessions = ShrinkingMap.newSet();
   private final EventDecoder decoder = new EventDecoder();
-  private final Set<WatchSession> touched = new LinkedHashSet<>();
+  private final Set<WatchSession> touched = ShrinkingMap.newSet();
   private final WatchStarts<WatchSession> starts = new WatchStarts<>(this::onLoop);
 
   /** The request to PD that the loop sends next. Thread-safe. */

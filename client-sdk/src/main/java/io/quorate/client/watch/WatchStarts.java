@@ -1,7 +1,7 @@
 package io.quorate.client.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.HashMap;
+import io.quorate.memory.ShrinkingMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class WatchStarts<W> {
   private final TreeMap<Long, Start<W>> waiting = new TreeMap<>();
 
   @GuardedBy("this")
-  private final Map<W, Long> places = new HashMap<>();
+  private final Map<W, Long> places = new ShrinkingMap<>();
 
   @GuardedBy("this")
   private long lastPlace;

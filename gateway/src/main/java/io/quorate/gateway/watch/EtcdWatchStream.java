@@ -13,6 +13,7 @@ import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.ShrinkingMap;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.WatchCreateRequest;
@@ -21,7 +22,6 @@ import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +52,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final MemoryPool callMemory;
   private final ServerCallStreamObserver<Object> call;
   private final WatchSender sender;
-  private final Map<Long, ServedWatch> watches = new HashMap<>();
+  private final Map<Long, ServedWatch> watches = new ShrinkingMap<>();
   private final StreamProgress<ServedWatch> progress = new StreamProgress<>();
 
   /** Watches that request their next update when the stream is ready. */

@@ -1,9 +1,8 @@
 package io.quorate.gateway.watch;
 
+import io.quorate.memory.ShrinkingMap;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,10 +28,10 @@ final class StreamProgress<W> {
   private static final int REQUESTS_MAX = 16;
 
   /** Revision up to which each watch has sent all events. */
-  private final Map<W, Long> sent = new HashMap<>();
+  private final Map<W, Long> sent = new ShrinkingMap<>();
 
   /** Watches that have not reached the target. */
-  private final Set<W> behind = new HashSet<>();
+  private final Set<W> behind = ShrinkingMap.newSet();
 
   private final Deque<Long> requests = new ArrayDeque<>();
 

@@ -1,8 +1,8 @@
 package io.quorate.region.watch;
 
+import io.quorate.memory.ShrinkingMap;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -61,8 +61,8 @@ final class RangeIndex<H> {
     }
   }
 
-  private final Map<Bytes, Set<H>> singles = new HashMap<>();
-  private final Map<H, Node<H>> nodes = new HashMap<>();
+  private final Map<Bytes, Set<H>> singles = new ShrinkingMap<>();
+  private final Map<H, Node<H>> nodes = new ShrinkingMap<>();
   private @Nullable Node<H> root;
   private long added;
 

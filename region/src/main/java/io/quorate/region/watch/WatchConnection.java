@@ -10,8 +10,8 @@ import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.WatchResponse;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +42,9 @@ public final class WatchConnection {
   private final Consumer<WatchRegistration> router;
   private final MemoryPool watchMemory;
   private final MemoryPool eventMemory;
-  private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
+  /** Unlike a hash table, it keeps no memory for watches that have ended. */
+  private final Map<Long, Cursor> cursors = new ConcurrentSkipListMap<>();
+
   private final ConcurrentLinkedQueue<Cursor> scheduled = new ConcurrentLinkedQueue<>();
   /** Final responses of watches that no region serves. */
   private final ConcurrentLinkedQueue<WatchResponse> finalResponses = new ConcurrentLinkedQueue<>();

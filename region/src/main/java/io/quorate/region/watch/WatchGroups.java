@@ -1,10 +1,10 @@
 package io.quorate.region.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.memory.ShrinkingMap;
 import io.quorate.proto.GroupProgress;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.watch.IdlePeriod.SharedRevision;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,14 +67,14 @@ final class WatchGroups {
   private final Runnable wake;
 
   @GuardedBy("this")
-  private final Map<Long, Group> groups = new HashMap<>();
+  private final Map<Long, Group> groups = new ShrinkingMap<>();
 
   @GuardedBy("this")
-  private final Map<Long, Member> members = new HashMap<>();
+  private final Map<Long, Member> members = new ShrinkingMap<>();
 
   /** Groups whose request can be answered. */
   @GuardedBy("this")
-  private final Set<Group> due = new LinkedHashSet<>();
+  private final Set<Group> due = ShrinkingMap.newSet();
 
   /** @param wake has {@link #poll} called */
   WatchGroups(Runnable wake) {

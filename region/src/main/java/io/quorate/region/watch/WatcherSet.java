@@ -1,12 +1,11 @@
 package io.quorate.region.watch;
 
+import io.quorate.memory.ShrinkingMap;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,13 +21,13 @@ final class WatcherSet {
   private final WatchMeters meters;
   private final Tail tail;
   private final RangeIndex<Cursor> index = new RangeIndex<>();
-  private final Set<Cursor> cursors = new LinkedHashSet<>();
-  private final Set<Cursor> awaitingResolvedRevision = new HashSet<>();
+  private final Set<Cursor> cursors = ShrinkingMap.newSet();
+  private final Set<Cursor> awaitingResolvedRevision = ShrinkingMap.newSet();
   /** Watchers that cannot continue before a lock is released. */
-  private final Set<Cursor> behindLocks = new LinkedHashSet<>();
+  private final Set<Cursor> behindLocks = ShrinkingMap.newSet();
 
   /** Watchers that would join an idle period. */
-  private final Set<Cursor> awaitingIdle = new LinkedHashSet<>();
+  private final Set<Cursor> awaitingIdle = ShrinkingMap.newSet();
 
   private int behind;
   /** Whether a live watcher waits for a resolved revision. */
