@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.client.retry.Backoff;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.GivenUp;
 import io.quorate.model.StoreDescriptor;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +32,7 @@ import org.slf4j.LoggerFactory;
 final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
 
-  private static final Duration PAUSE_MIN = Duration.ofMillis(200);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(800);
+  private static final Backoff BACKOFF = new Backoff(200, 800);
   private static final int ATTEMPTS_PER_LOG = 4;
 
   /** Permanent errors, which a retry cannot solve. */
@@ -138,7 +139,6 @@ final class JoinClient {
   }
 
   private <T> T repeat(long deadline, Query<T> query) {
-    Duration pause = PAUSE_MIN;
     int attempts = 0;
     while (true) {
       try {
@@ -165,15 +165,11 @@ final class JoinClient {
               config.pd(),
               failure.getMessage());
         }
-        pause(pause);
-        pause = pause.compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
+        long pause = BACKOFF.delayMillis(attempts, ThreadLocalRandom.current().nextDouble());
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, pause, TimeUnit.MILLISECONDS)
+            .join();
       }
     }
-  }
-
-  private static void pause(Duration pause) {
-    new CompletableFuture<Void>()
-        .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
   }
 }
