@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param floorsPerSecond maximum number of proposed GC safe points per second, over all led regions
  * @param tick interval between two rounds of work
  * @param compactAfter minimum number of removed versions before a region's files are compacted,
- *     unless the files are large
+ *     unless they are large
  */
 public record CleaningLimits(
     int recordsPerSecond,
@@ -19,8 +19,8 @@ public record CleaningLimits(
     int floorsPerSecond,
     Duration tick,
     long compactAfter) {
-  /** Size of the files of a region from which few removed versions may be much data. */
-  private static final long LARGE_FILE_BYTES = 16L << 20;
+  /** Size of removed versions that are worth a compaction however few they are. */
+  private static final long COMPACT_AFTER_BYTES = 8L << 20;
 
   public CleaningLimits {
     if (recordsPerSecond < 1
@@ -35,21 +35,14 @@ public record CleaningLimits(
   }
 
   /**
-   * Returns whether a region's files should be compacted: when at least half of their versions are
-   * removed. So the cost of compactions is proportional to the writes, however long the history is.
-   * The files are at most twice as large as their content.
-   *
-   * @param removed removed versions that are still in the files; with many writes, RocksDB drops
-   *     most of them itself
-   * @param versions the versions that are left
+   * Returns whether a region's files should be compacted: when at least half of their versions or
+   * bytes are removed. So the cost of compactions is proportional to the writes, however long the
+   * history is. The files are at most twice as large as their content.
    */
-  boolean isWorthRewriting(long removed, long versions, long fileBytes) {
-    return isMuch(removed, fileBytes) && removed >= versions;
-  }
-
-  /** Returns whether the removed versions may take enough space for a compaction. */
-  boolean isMuch(long removed, long fileBytes) {
-    return removed >= compactAfter || (removed > 0 && fileBytes >= LARGE_FILE_BYTES);
+  boolean isWorthRewriting(long removed, long removedBytes, long versionsLeft, long bytesLeft) {
+    // Small tombstones can outnumber the large values that they have deleted.
+    return (removed >= compactAfter || removedBytes >= COMPACT_AFTER_BYTES)
+        && (removed >= versionsLeft || removedBytes >= bytesLeft);
   }
 
   /**

@@ -71,16 +71,10 @@ public final class GcLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Removed versions that may still occupy space in a region's files.
-   *
-   * @param removed number of versions removed since the last compaction
-   * @param visited this number at the last check whether a compaction is worthwhile
-   * @param bytes estimate of their space
-   */
-  private record Garbage(long removed, long visited, long bytes) {
+  /** The versions that were removed since the last compaction of a region's files. */
+  private record Garbage(long versions, long bytes) {
     Garbage and(Garbage more) {
-      return new Garbage(removed + more.removed, visited + more.visited, bytes + more.bytes);
+      return new Garbage(versions + more.versions, bytes + more.bytes);
     }
   }
 
@@ -115,19 +109,14 @@ public final class GcLoop implements AutoCloseable {
       CleaningLimits limits,
       Supplier<Collection<? extends GcReplica>> regions,
       Compactor compactor) {
-    this(limits, regions, compactor, new BackgroundBudget());
+    this(limits, regions, compactor, new BackgroundBudget(), Optional.empty());
   }
 
-  /** @param budget shared with the other background work of the store */
-  public GcLoop(
-      CleaningLimits limits,
-      Supplier<Collection<? extends GcReplica>> regions,
-      Compactor compactor,
-      BackgroundBudget budget) {
-    this(limits, regions, compactor, budget, Optional.empty());
-  }
-
-  /** Creates a loop that also runs the store's counting. */
+  /**
+   * Creates a loop that also runs the store's counting.
+   *
+   * @param budget shared with the other background work of the store
+   */
   public GcLoop(
       CleaningLimits limits,
       Supplier<Collection<? extends GcReplica>> regions,
@@ -226,7 +215,6 @@ public final class GcLoop implements AutoCloseable {
   }
 
   private void tick() {
-
     Map<Integer, Long> targets = new HashMap<>(namespaceTargets);
     targets.put(NamespaceKeys.DEFAULT, target.get());
     Collection<? extends GcReplica> all = regions.get();
@@ -312,10 +300,12 @@ public final class GcLoop implements AutoCloseable {
     records -= Math.max(1, pass.looked() - visited);
     removed += pass.removed() - gone;
     Garbage since = garbage.merge(
-        id, new Garbage(pass.removed() - gone, 0, pass.removedBytes() - goneBytes), Garbage::and);
+        id, new Garbage(pass.removed() - gone, pass.removedBytes() - goneBytes), Garbage::and);
     if (over) {
       passes.remove(id);
-      weigh(region, since, pass);
+      if (pass.removed() > 0 && isWorthRewriting(region, since, pass)) {
+        toRewrite.add(id);
+      }
     }
     return true;
   }
@@ -325,24 +315,17 @@ public final class GcLoop implements AutoCloseable {
     LockSupport.parkNanos(budget.pauseAfter(now - began, now));
   }
 
-  /** Checks from time to time whether a compaction of the region's files is worthwhile. */
-  private void weigh(GcReplica region, Garbage since, GcPass pass) {
-    long unchecked = since.removed() - since.visited();
-    // The size of a region does not include what was removed from blob files.
-    if (unchecked == 0
-        || !limits.isMuch(unchecked, Math.max(since.bytes(), region.approximateBytes()))) {
-      return;
+  private boolean isWorthRewriting(GcReplica region, Garbage since, GcPass pass) {
+    long versionsLeft = region.approximateVersions();
+    long bytesLeft = region.approximateBytes();
+    if (!limits.isWorthRewriting(since.versions(), since.bytes(), versionsLeft, bytesLeft)) {
+      return false;
     }
-    RegionId id = region.descriptor().id();
-    garbage.put(id, new Garbage(since.removed(), since.removed(), since.bytes()));
-    long there = Math.min(since.removed(), pass.removedInFiles());
-    // Small tombstones can outnumber the large values that they have deleted.
-    boolean halfTheBytes = there > 0 && 2 * since.bytes() >= region.approximateBytes();
-    if (halfTheBytes
-        || limits.isWorthRewriting(
-            there, region.approximateVersions(), region.approximateBytes())) {
-      toRewrite.add(id);
-    }
+    // With many writes, RocksDB drops most of the garbage by itself. Asking it costs more than the
+    // counters do.
+    long inFiles = Math.min(since.versions(), pass.removedInFiles());
+    long bytesInFiles = Math.round((double) since.bytes() * inFiles / since.versions());
+    return limits.isWorthRewriting(inFiles, bytesInFiles, versionsLeft, bytesLeft);
   }
 
   /** Starts a compaction for the region that has waited longest. */
@@ -350,7 +333,7 @@ public final class GcLoop implements AutoCloseable {
     if (compactor.isShortOfSpace()) {
       garbage.forEach((id, since) -> {
         if (!passes.containsKey(id)
-            && (since.bytes() >= LITTLE_BYTES || since.removed() >= LITTLE_VERSIONS)) {
+            && (since.bytes() >= LITTLE_BYTES || since.versions() >= LITTLE_VERSIONS)) {
           toRewrite.add(id);
         }
       });

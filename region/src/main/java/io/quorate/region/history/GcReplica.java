@@ -60,9 +60,9 @@ public interface GcReplica {
     return 0;
   }
 
-  /** Estimates the size of the region's files. */
+  /** Returns the size of the versions; an estimate from the files until the replica is counted. */
   default long approximateBytes() {
-    return 0;
+    return Long.MAX_VALUE;
   }
 
   /** Returns whether a log entry could raise the region's GC safe point towards the target. */

@@ -68,8 +68,7 @@ record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implem
 
   @Override
   public long approximateBytes() {
-    // The files have the removed versions, and the counters the values in blob files.
-    return Math.max(store.fileBytes(), store.approximateBytes());
+    return store.approximateBytes();
   }
 
   @Override

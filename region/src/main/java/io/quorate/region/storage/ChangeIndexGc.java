@@ -59,7 +59,6 @@ final class ChangeIndexGc implements GcPass.Work {
 
   @Override
   public long step(int records) {
-
     try (ChangeScan changes = ChangeScan.uncached()) {
       for (Lineage.Ancestor ancestor : ancestors) {
         changes.add(
@@ -132,9 +131,7 @@ final class ChangeIndexGc implements GcPass.Work {
         // The versions of a key are stored from the newest to the oldest.
         int order = Arrays.compareUnsigned(versions.place(), kept);
         exists |= order == 0;
-        if (order > 0 && change.delete()) {
-          removals.add(versions);
-        } else if (order > 0) {
+        if (order > 0) {
           removals.add(versions.place(), change.key(), versions.valueBytes());
         }
       }

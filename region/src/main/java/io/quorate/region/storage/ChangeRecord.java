@@ -37,10 +37,6 @@ final class ChangeRecord {
    */
   record Change(
       Bytes key, boolean delete, Optional<ChangeRevision> replaced, OptionalInt replacedBytes) {
-    Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {
-      this(key, delete, replaced, OptionalInt.empty());
-    }
-
     boolean replacesNothing() {
       return replaced.isPresent() && replaced.get().equals(NOTHING);
     }

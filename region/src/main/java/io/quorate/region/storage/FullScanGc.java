@@ -80,7 +80,7 @@ final class FullScanGc implements GcPass.Work {
       return;
     }
     if (shown) {
-      removals.add(version);
+      removals.add(place, VersionKey.key(place), version.valueBytes());
     } else {
       shown = true;
       tombstone = VersionKey.isTombstone(place) ? place : null;

@@ -203,12 +203,12 @@ public final class GcPass {
 
   /** Returns the number of versions removed so far. */
   public long removed() {
-    return removals.written();
+    return removals.written().versions();
   }
 
-  /** Returns an estimate of the space of their values. It covers deleted keys and blob files. */
+  /** Returns their size, as the {@link RegionCounters} count it. */
   public long removedBytes() {
-    return removals.measuredBytes();
+    return removals.written().bytes();
   }
 
   /** Returns the number of records visited so far. */

@@ -165,14 +165,11 @@ public final class RegionStore {
     counters.discard();
   }
 
-  /** Returns the size of the versions by the counters, or {@link #fileBytes} without them. */
+  /** Returns the size of the versions; an estimate from the files until the replica is counted. */
   public long approximateBytes() {
-    return counters().map(RegionCounters::bytes).orElseGet(this::fileBytes);
-  }
-
-  /** Estimates the size of the versions in table files and memtables, with the removed ones. */
-  public long fileBytes() {
-    return store.database().approximateBytes(descriptor().range());
+    return counters()
+        .map(RegionCounters::bytes)
+        .orElseGet(() -> store.database().approximateBytes(descriptor().range()));
   }
 
   /**

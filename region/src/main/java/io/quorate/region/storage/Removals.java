@@ -4,7 +4,6 @@ import io.quorate.model.Bytes;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.StoreDatabase;
-import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,9 +25,7 @@ final class Removals {
   private final List<Removal> versions = new ArrayList<>();
   private final List<byte[]> tombstones = new ArrayList<>();
   private long revision;
-  private long written;
-  private long measuredBytes;
-  private long blobBytes;
+  private RegionCounters written = RegionCounters.ZERO;
 
   Removals(SharedStore store, RegionStore region, DataMark mark) {
     this.store = store;
@@ -45,21 +42,6 @@ final class Removals {
   void add(byte[] place, Bytes key, int valueBytes) {
     versions.add(new Removal(place, key.length(), valueBytes));
     writeIfFull();
-  }
-
-  /** Removes the version that the cursor is on, and counts its space. */
-  void add(VersionCursor cursor) {
-    long bytes = cursor.recordBytes();
-    // The files of heads keep a replaced version too, until their next compaction.
-    boolean wasInPlace =
-        store.database().hasVersionsInPlace() && bytes <= store.layout().inPlaceBytes();
-    measuredBytes += wasInPlace ? 2 * bytes : bytes;
-    add(cursor.place(), VersionKey.key(cursor.place()), cursor.valueBytes());
-  }
-
-  /** Returns the space of the values of deleted keys, or that in blob files. */
-  long measuredBytes() {
-    return Math.max(measuredBytes, blobBytes);
   }
 
   /**
@@ -102,17 +84,17 @@ final class Removals {
       records.delete(database.dataId(), version.place());
       bytes += RegionCounters.size(version.keyBytes(), version.valueBytes());
       if (database.hasVersionsInPlace()) {
-        blobBytes += database.blobs().remove(records, version.place(), version.valueBytes());
+        database.blobs().remove(records, version.place(), version.valueBytes());
       }
     }
     RegionCounters garbage = new RegionCounters(0, 0, versions.size(), bytes);
     region.counting().addRemoved(records, garbage);
     database.writeReplayable(records);
     region.counting().onRemoved(garbage, revision);
-    written += versions.size();
+    written = written.plus(garbage);
   }
 
-  long written() {
+  RegionCounters written() {
     return written;
   }
 }

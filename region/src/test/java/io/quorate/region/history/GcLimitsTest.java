@@ -12,16 +12,22 @@ class GcLimitsTest {
   void filesAreRewrittenOnceHalfOfTheirDataIsDeleted() {
     long least = limits.compactAfter();
 
-    assertThat(limits.isWorthRewriting(least - 1, 0, 0)).isFalse();
-    assertThat(limits.isWorthRewriting(least, least, 0)).isTrue();
-    assertThat(limits.isWorthRewriting(least, least + 1, 0)).isFalse();
-    assertThat(limits.isWorthRewriting(500_000, 500_000, 0)).isTrue();
+    assertThat(limits.isWorthRewriting(least - 1, 1 << 20, 0, 0)).isFalse();
+    assertThat(limits.isWorthRewriting(least, 1 << 20, least, 2 << 20)).isTrue();
+    assertThat(limits.isWorthRewriting(least, 1 << 20, least + 1, 2 << 20)).isFalse();
+    assertThat(limits.isWorthRewriting(500_000, 1 << 30, 500_000, 1 << 30)).isTrue();
   }
 
   @Test
   void fewLargeValuesAreWorthACompaction() {
-    assertThat(CleaningLimits.defaults().isWorthRewriting(100, 50, 150L << 20)).isTrue();
-    assertThat(CleaningLimits.defaults().isWorthRewriting(0, 0, 150L << 20)).isFalse();
+    assertThat(limits.isWorthRewriting(100, 100L << 20, 50, 50L << 20)).isTrue();
+    assertThat(limits.isWorthRewriting(100, 100L << 20, 101, 101L << 20)).isFalse();
+    assertThat(limits.isWorthRewriting(0, 0, 0, 0)).isFalse();
+  }
+
+  @Test
+  void tombstonesDoNotHideTheValuesThatTheyHaveDeleted() {
+    assertThat(limits.isWorthRewriting(100, 100L << 20, 150, 50L << 20)).isTrue();
   }
 
   @Test

@@ -201,10 +201,22 @@ final class GcProperties {
         part.pass = random.nextBoolean() ? part.region.clean() : part.region.cleanBehindParts(0);
       }
       boolean any = part.pass.isPresent();
-      if (any && part.pass.get().step(records)) {
+      if (any && step(part.pass.get(), part.region, records)) {
         part.pass = Optional.empty();
       }
       return any;
+    }
+
+    /** What a pass reports as removed decides about compactions, and must be exact. */
+    private static boolean step(GcPass pass, RegionStore region, int records) {
+      Optional<RegionCounters> before = region.counters();
+      long versions = pass.removed();
+      long bytes = pass.removedBytes();
+      boolean over = pass.step(records);
+      RegionCounters removed =
+          new RegionCounters(0, 0, pass.removed() - versions, pass.removedBytes() - bytes);
+      assertThat(region.counters()).isEqualTo(before.map(known -> known.minus(removed)));
+      return over;
     }
 
     /** Runs a step of the indexer in progress, or of a new one. */

@@ -178,7 +178,8 @@ class LayoutTest {
       writeBlobFile(from, from + 20);
     }
     evaluate(IntStream.range(0, 160).filter(number -> number % 10 != 0), 0).commit();
-    assertThat(collectAndCompact().removedBytes()).isEqualTo(144L * LONG);
+    assertThat(collectAndCompact().removedBytes())
+        .isEqualTo(144 * RegionCounters.size("k10000".length(), LONG));
     assertThat(blobFileBytes() / LONG).isGreaterThanOrEqualTo(160);
 
     new RangeCompactor(store.store()).limitBlobGarbage();

@@ -185,7 +185,8 @@ final class RegionSamples {
         LockCodec::decode);
     add(
         "change-with-replaced",
-        new ChangeRecord.Change(KEY, false, Optional.of(new ChangeRevision(1, 2))),
+        new ChangeRecord.Change(
+            KEY, false, Optional.of(new ChangeRevision(1, 2)), OptionalInt.empty()),
         change -> ChangeRecord.encode(
             new Mutation(change.key(), VERSION),
             new Version(1, 2, 1, 1, 0, VALUE),
@@ -376,7 +377,7 @@ final class RegionSamples {
         bytes -> VersionRecord.decode(key, bytes, true));
     add(
         "change",
-        new ChangeRecord.Change(KEY, false, Optional.empty()),
+        new ChangeRecord.Change(KEY, false, Optional.empty(), OptionalInt.empty()),
         change -> ChangeRecord.encode(new Mutation(change.key(), VERSION, REQUEST)),
         ChangeRecord::decode);
     add(

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -192,7 +193,8 @@ final class RegionStoreTest {
         .db()
         .get(store.database().family("changes"), ChangeRecord.key(new RegionId(7), 5, 0));
     assertThat(ChangeRecord.decode(record))
-        .isEqualTo(new ChangeRecord.Change(KEY, false, Optional.of(ChangeRecord.NOTHING)));
+        .isEqualTo(new ChangeRecord.Change(
+            KEY, false, Optional.of(ChangeRecord.NOTHING), OptionalInt.empty()));
   }
 
   @Test

@@ -92,13 +92,11 @@ public final class BlobFiles {
     }
   }
 
-  /** Deletes the length of a version's value if it is long. Returns that length, otherwise 0. */
-  public int remove(WriteBatchEncoder batch, byte[] version, int valueBytes) {
-    if (valueBytes < minBytes) {
-      return 0;
+  /** Deletes the length of a version's value if it is long. */
+  public void remove(WriteBatchEncoder batch, byte[] version, int valueBytes) {
+    if (valueBytes >= minBytes) {
+      batch.delete(sizesId, version);
     }
-    batch.delete(sizesId, version);
-    return valueBytes;
   }
 
   /** Returns the size of all blob files, with their garbage. */

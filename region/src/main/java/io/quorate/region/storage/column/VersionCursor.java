@@ -158,11 +158,6 @@ public final class VersionCursor implements AutoCloseable {
     return onHead ? head.toVersionRecord() : data.value(VersionRecord.HEAD_BYTES);
   }
 
-  /** Returns the length of the {@link VersionRecord}. */
-  public int recordBytes() {
-    return onHead ? head.toVersionRecord().length : data.valueBytes();
-  }
-
   /** Returns the length of the value. */
   public int valueBytes() {
     return onHead ? head.valueBytes() : VersionRecord.valueBytes(recordStart(), data.valueBytes());
