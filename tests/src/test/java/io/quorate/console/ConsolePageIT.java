@@ -36,6 +36,7 @@ import io.quorate.proto.etcd.AuthRoleGrantPermissionRequest;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.auth.Permission;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every page in a real browser, with one live cluster. The order matters: the last tests enable
@@ -138,6 +140,28 @@ class ConsolePageIT {
       assertThat(page.locator(".per-store path.mark")).hasCount(0);
       page.keyboard().press("3");
       assertThat(page.locator("main h1")).hasText("Regions");
+    }
+  }
+
+  @Test
+  @Order(1)
+  void anUncountedRegionDoesNotLookEmpty(@TempDir Path directory) {
+    try (SimulatedStores stores =
+            new SimulatedStores(directory, "127.0.0.1:0", 3, LoadLimits.defaults());
+        ConsoleNode other = ConsoleNode.start(
+            ConsoleConfig.local(new HostPort("127.0.0.1", 0), ClientConfig.of(stores.address())));
+        Page page = chromium.open(other.url() + "#/overview")) {
+      stores.setFirstRegionCounted(false);
+      Locator main = page.locator("main");
+      assertThat(main).containsText("3 regions with a leader");
+      assertThat(main).containsText("(1 of 3 regions not counted yet)");
+      page.keyboard().press("3");
+      assertThat(main.getByText("unknown")).hasCount(2);
+
+      stores.setFirstRegionCounted(true);
+      assertThat(main.getByText("unknown")).hasCount(0);
+      page.keyboard().press("1");
+      assertThat(main).containsText(Pattern.compile("[0-9] keys, [^(]+ · revision"));
     }
   }
 

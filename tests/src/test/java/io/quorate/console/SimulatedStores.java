@@ -47,6 +47,7 @@ final class SimulatedStores implements AutoCloseable {
   private final List<Store> stores = new ArrayList<>();
   private List<Located> regions = List.of();
   private long heartbeats;
+  private volatile boolean firstRegionCounted = true;
 
   private record Store(long id, HeartbeatStream stream) {}
 
@@ -74,6 +75,10 @@ final class SimulatedStores implements AutoCloseable {
 
   String address() {
     return driver.address();
+  }
+
+  void setFirstRegionCounted(boolean counted) {
+    firstRegionCounted = counted;
   }
 
   private Store join(int number) {
@@ -140,6 +145,7 @@ final class SimulatedStores implements AutoCloseable {
         .setRegion(Wire.region(region.region()))
         .setLeader(Wire.peer(region.region().peers().get(0)))
         .setTerm(3)
+        .setUncounted(place == 0 && !firstRegionCounted)
         .setApproximateBytes((long) (60 + 30 * Math.sin(place * 90)) << 20)
         .setApproximateKeys((long) (200_000 + 90_000 * Math.sin(place * 70)))
         .setAppliedIndex(100_000 + heartbeats * 3)

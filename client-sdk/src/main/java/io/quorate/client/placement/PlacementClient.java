@@ -23,6 +23,7 @@ import io.quorate.proto.JoinStoreResponse;
 import io.quorate.proto.ListStoresRequest;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.LoadHistoryGrpc;
+import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.LookupRegionsRequest;
 import io.quorate.proto.LookupRegionsResponse;
 import io.quorate.proto.MemberDisk;
@@ -267,7 +268,16 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Returns the region with the id; the listing is empty if it does not exist. */
   public CompletableFuture<RegionListing> lookup(RegionId region) {
-    return lookup(LookupRegionsRequest.newBuilder()
+    return lookupMessage(region).thenApply(RegionListing::of);
+  }
+
+  /**
+   * Same as {@link #lookup(RegionId)}, with the fields that {@link Located} lacks.
+   *
+   * @hidden
+   */
+  public CompletableFuture<LookupRegionsResponse> lookupMessage(RegionId region) {
+    return send(LookupRegionsRequest.newBuilder()
         .setRegionId(region.value())
         .setAllNamespaces(true)
         .setLimit(1));
@@ -275,7 +285,7 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Returns all regions in key order, read page by page. */
   public CompletableFuture<List<Located>> listRegions() {
-    return listRegions(false, Bytes.EMPTY, new ArrayList<>());
+    return listRegions(false, Bytes.EMPTY, Located::of, new ArrayList<>());
   }
 
   /**
@@ -283,18 +293,31 @@ public final class PlacementClient implements AutoCloseable {
    * other namespaces.
    */
   public CompletableFuture<List<Located>> listAllRegions() {
-    return listRegions(true, Bytes.EMPTY, new ArrayList<>());
+    return listRegions(true, Bytes.EMPTY, Located::of, new ArrayList<>());
   }
 
-  private CompletableFuture<List<Located>> listRegions(
-      boolean all, Bytes from, List<Located> before) {
+  /**
+   * Same as {@link #listAllRegions}, with the fields that {@link Located} lacks.
+   *
+   * @hidden
+   */
+  public CompletableFuture<List<LocatedRegion>> listAllRegionMessages() {
+    return listRegions(true, Bytes.EMPTY, Function.identity(), new ArrayList<>());
+  }
+
+  private <T> CompletableFuture<List<T>> listRegions(
+      boolean all, Bytes from, Function<LocatedRegion, T> convert, List<T> before) {
     LookupRegionsRequest.Builder rest =
         LookupRegionsRequest.newBuilder().setRange(Wire.range(KeyRange.of(from, Bytes.EMPTY)));
-    return lookup(rest.setAllNamespaces(all)).thenCompose(page -> {
-      before.addAll(page.regions());
-      return page.more() && !page.regions().isEmpty()
-          ? listRegions(all, before.get(before.size() - 1).region().range().end(), before)
-          : CompletableFuture.completedFuture(before);
+    return send(rest.setAllNamespaces(all)).thenCompose(page -> {
+      List<LocatedRegion> regions = page.getRegionsList();
+      regions.forEach(region -> before.add(convert.apply(region)));
+      if (!page.getMore() || regions.isEmpty()) {
+        return CompletableFuture.completedFuture(before);
+      }
+      Bytes end =
+          Wire.region(regions.get(regions.size() - 1).getRegion()).range().end();
+      return listRegions(all, end, convert, before);
     });
   }
 

@@ -12,6 +12,7 @@ import io.quorate.console.json.StoreJson;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.Problem;
 import io.quorate.model.StoreId;
+import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
@@ -32,20 +33,21 @@ final class OverviewService {
     boolean ready = members.getBootstrapped();
     CompletableFuture<List<StoreStatus>> stores = placement.listStores();
 
-    CompletableFuture<List<Located>> regions =
-        ready ? placement.listAllRegions() : CompletableFuture.completedFuture(List.of());
+    List<LocatedRegion> messages = ready ? placement.listAllRegionMessages().join() : List.of();
+    List<Located> regions = messages.stream().map(Located::of).toList();
     OracleState oracle = ready ? placement.oracle().current().join() : OracleState.NONE;
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("cluster", String.format("%016x", members.getEnvelope().getClusterId()));
     json.put("feature_level", members.getFeatureLevel());
     json.put("revision", oracle.revision());
     json.put("compacted", oracle.compacted());
-    json.put("health", health(HealthQuery.request(placement, members, regions.join())));
+    json.put("health", health(HealthQuery.request(placement, members, regions)));
     json.put("pds", pds(members));
     json.put(
-        "stores",
-        stores.join().stream().map(store -> withLoad(store, regions.join())).toList());
-    json.put("regions", sums(regions.join()));
+        "stores", stores.join().stream().map(store -> withLoad(store, regions)).toList());
+    json.put(
+        "regions",
+        sums(regions, messages.stream().filter(LocatedRegion::getUncounted).count()));
     return json;
   }
 
@@ -117,13 +119,14 @@ final class OverviewService {
         .toList();
   }
 
-  private static Map<String, Object> sums(List<Located> regions) {
+  private static Map<String, Object> sums(List<Located> regions, long uncounted) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("total", regions.size());
     json.put("led", regions.stream().filter(Located::isLed).count());
     json.put("read_only", regions.stream().filter(Located::isReadOnly).count());
     json.put("bytes", regions.stream().mapToLong(Located::approximateBytes).sum());
     json.put("keys", regions.stream().mapToLong(Located::approximateKeys).sum());
+    json.put("uncounted", uncounted);
     return json;
   }
 

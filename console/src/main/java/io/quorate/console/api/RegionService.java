@@ -10,6 +10,7 @@ import io.quorate.console.json.RegionJson;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.OperatorStatus;
 import java.util.List;
 import java.util.Map;
@@ -23,20 +24,23 @@ final class RegionService {
   Object list(QuorateClient client) {
     return Map.of(
         "regions",
-        client.placement().listAllRegions().join().stream().map(RegionJson::row).toList());
+        client.placement().listAllRegionMessages().join().stream()
+            .map(RegionJson::row)
+            .toList());
   }
 
   /** One region with what PD plans for it. What the user may not see is left out. */
   Object show(ApiRequest request, QuorateClient client) {
     RegionId id = region(request);
-    Located region = client.placement().lookup(id).join().regions().stream()
+    LocatedRegion region = client.placement().lookupMessage(id).join().getRegionsList().stream()
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException(
             "region " + id + " is unknown: it was merged, or never existed"));
     AdminClient admin = client.placement().admin();
     CompletableFuture<List<String>> reason = admin.why(id);
     CompletableFuture<List<OperatorStatus>> operators = admin.listOperators(ENDED_OPERATORS_MAX);
-    Map<String, Object> json = RegionJson.of(region, BytesWriter.TEXT);
+    Map<String, Object> json = RegionJson.of(Located.of(region), BytesWriter.TEXT);
+    json.put("uncounted", region.getUncounted());
     Permitted.put(json, "why", reason);
     Permitted.put(
         json,

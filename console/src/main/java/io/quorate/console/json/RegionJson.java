@@ -2,6 +2,7 @@ package io.quorate.console.json;
 
 import io.quorate.client.json.BytesWriter;
 import io.quorate.client.placement.Located;
+import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.RegionCheck;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -40,7 +41,8 @@ public final class RegionJson {
   }
 
   /** What a table of thousands of regions shows. */
-  public static Map<String, Object> row(Located located) {
+  public static Map<String, Object> row(LocatedRegion message) {
+    Located located = Located.of(message);
     Map<String, Object> json = new LinkedHashMap<>();
     addDescriptor(json, located, BytesWriter.TEXT);
     json.put("state", state(located));
@@ -49,6 +51,9 @@ public final class RegionJson {
     json.put(
         "stores",
         located.region().peers().stream().map(peer -> peer.store().value()).toList());
+    if (message.getUncounted()) {
+      json.put("uncounted", true);
+    }
     if (located.traffic().getReadKeys() > 0) {
       json.put("read_keys_per_second", located.traffic().getReadKeys());
     }

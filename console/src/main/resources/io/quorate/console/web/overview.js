@@ -30,6 +30,14 @@ function space(store) {
   return [bar, size(store.used_bytes), el('span.dim', {}, ` · ${size(store.available_bytes)} free`)];
 }
 
+/** The sums lack what an uncounted region holds, or have its former count. */
+function totals({ total, uncounted, keys, bytes }) {
+  const sums = `${count(keys)} keys, ${size(bytes)}`;
+  if (!uncounted) return sums;
+  if (uncounted === total) return 'Keys not counted yet';
+  return `An estimated ${sums} (${count(uncounted)} of ${count(total)} regions not counted yet)`;
+}
+
 export const storeState = store => [
   state(store.state),
   store.out_of_space && el('span.state.bad', {}, 'disk full'),
@@ -101,7 +109,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
     fill(summary, answer.health.summary);
     fill(warnings, problems(answer.health.problems));
     const leader = answer.pds.find(pd => pd.leader);
-    fill(facts, `${count(answer.regions.keys)} keys, ${size(answer.regions.bytes)} · revision ${count(answer.revision)}`,
+    fill(facts, `${totals(answer.regions)} · revision ${count(answer.revision)}`,
       answer.compacted > 0 && `, history since ${count(answer.compacted)}`,
       ` · ${answer.pds.length === 1 ? 'placement driver' : `${answer.pds.length} placement drivers, leader`} at `,
       leader ? leader.address : 'unknown', ` · cluster ${answer.cluster}`);

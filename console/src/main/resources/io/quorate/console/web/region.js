@@ -34,7 +34,7 @@ function replicas(region) {
 function facts(region) {
   const { check } = region;
   return [
-    ['Size', `${size(region.bytes)}, ${count(region.keys)} keys`],
+    ['Size', region.uncounted ? 'not counted yet' : `${size(region.bytes)}, ${count(region.keys)} keys`],
     ['Epoch', `${region.epoch} (range, replicas)`],
     ['Term', String(region.term)],
     region.applied_index && ['Log position', `entry ${count(region.applied_index)}`],

@@ -14,8 +14,8 @@ const COLUMNS = [
   { title: 'State', width: '7.5rem', by: row => SEVERITY.indexOf(row.state), cell: row => state(row.state) },
   { title: 'Leader', width: '4.5rem', align: 'right', by: row => row.leader_store ?? 0, cell: row => row.leader_store ? `s${row.leader_store}` : '–' },
   { title: 'Stores', width: '7rem', by: row => row.stores.join(' '), cell: row => row.stores.map(store => `s${store}`).join(' ') },
-  { title: 'Size', width: '6rem', align: 'right', by: row => row.bytes, cell: row => size(row.bytes) },
-  { title: 'Keys', width: '6rem', align: 'right', by: row => row.keys, cell: row => count(row.keys) },
+  { title: 'Size', width: '6rem', align: 'right', by: row => row.bytes, cell: row => row.uncounted ? 'unknown' : size(row.bytes) },
+  { title: 'Keys', width: '6rem', align: 'right', by: row => row.keys, cell: row => row.uncounted ? 'unknown' : count(row.keys) },
   { title: 'Reads/s', width: '5.5rem', align: 'right', by: row => row.read_keys_per_second ?? 0, cell: row => amount(row.read_keys_per_second ?? 0) },
   { title: 'Writes/s', width: '5.5rem', align: 'right', by: row => row.written_keys_per_second ?? 0, cell: row => amount(row.written_keys_per_second ?? 0) },
 ];

@@ -116,6 +116,7 @@ public record RegionInfo(
         .setTerm(term)
         .setApproximateBytes(approximateBytes)
         .setApproximateKeys(approximateKeys)
+        .setUncounted(uncounted || term == 0)
         .addAllDownReplicas(health.downSince().keySet())
         .addAllPendingReplicas(health.pending())
         .setAppliedIndex(health.appliedIndex());

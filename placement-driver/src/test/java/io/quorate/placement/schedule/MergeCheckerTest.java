@@ -43,8 +43,10 @@ class MergeCheckerTest {
 
     assertThat(reportRegion1(/* uncounted= */ true).why()).isEqualTo("region 1 is not counted yet");
     assertThat(cluster.region(1).approximateKeys()).isEqualTo(1 << 10);
+    assertThat(cluster.region(1).toWire().getUncounted()).isTrue();
 
     assertThat(reportRegion1(/* uncounted= */ false).isPlanned()).isTrue();
     assertThat(cluster.region(1).approximateKeys()).isZero();
+    assertThat(cluster.region(1).toWire().getUncounted()).isFalse();
   }
 }
