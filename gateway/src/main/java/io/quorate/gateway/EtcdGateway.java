@@ -20,7 +20,7 @@ import io.quorate.concurrent.DaemonThreads;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AccessGate;
 import io.quorate.gateway.auth.AuthService;
-import io.quorate.gateway.call.FairShareInterceptor;
+import io.quorate.gateway.call.AdmissionInterceptor;
 import io.quorate.gateway.call.LeaderProbe;
 import io.quorate.gateway.call.LongLivedCallInterceptor;
 import io.quorate.gateway.call.MemoryGate;
@@ -40,7 +40,6 @@ import io.quorate.gateway.maintenance.LastKnownCluster;
 import io.quorate.gateway.maintenance.MaintenanceService;
 import io.quorate.gateway.namespace.NamespaceRouter;
 import io.quorate.gateway.namespace.NamespaceSelector;
-import io.quorate.gateway.namespace.RateInterceptor;
 import io.quorate.gateway.watch.WatchService;
 import io.quorate.health.HealthProbe;
 import io.quorate.health.ProcessHealth;
@@ -135,8 +134,6 @@ public final class EtcdGateway implements AutoCloseable {
     RequestMemory memory = requestMemory.of(namespace);
     WaiterQueue line = new WaiterQueue(client, memory.pool(RequestMemory.State.ETCD_WATCHES));
 
-    FairShareInterceptor fairShare = new FairShareInterceptor(
-        gate, Tenants.BY_USER_OR_CLIENT.in(namespace), ForkJoinPool.commonPool());
     Stream<ServerServiceDefinition> data = Stream.of(
         new KvService(client, headers, memory, disk).definition(),
         new LeaseService(client, headers, memory, disk).definition(),
@@ -158,15 +155,17 @@ public final class EtcdGateway implements AutoCloseable {
     if (!access.isOpen()) {
       gates.add(new AccessGate(access));
     }
-    if (namespace != NamespaceKeys.DEFAULT) {
-      gates.add(new RateInterceptor(
-          () -> namespaces()
-              .find(namespace)
-              .map(info -> info.getSettings().getRate())
-              .orElse(0L),
-          memory.pool(Part.CALLS).limit() / 2));
-    }
-    gates.add(fairShare);
+    gates.add(new AdmissionInterceptor(
+        () -> namespace == NamespaceKeys.DEFAULT
+            ? 0
+            : namespaces()
+                .find(namespace)
+                .map(info -> info.getSettings().getRate())
+                .orElse(0L),
+        memory.pool(Part.CALLS).limit() / 2,
+        gate,
+        Tenants.BY_USER_OR_CLIENT.in(namespace),
+        ForkJoinPool.commonPool()));
     return Stream.concat(data, others)
         .map(service -> ServerInterceptors.interceptForward(service, gates))
         .toList();

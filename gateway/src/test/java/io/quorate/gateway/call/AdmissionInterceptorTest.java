@@ -1,6 +1,7 @@
 package io.quorate.gateway.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -18,18 +19,25 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Everything runs on the test's thread. The window has room for one call. */
-class FairShareInterceptorTest {
+/** All calls run on the test's thread. The window has room for one call. */
+class AdmissionInterceptorTest {
+  private static final int WAITING_BYTES = 1 << 20;
+
   private final FairGate gate = new FairGate(new FairQueue.Windows(1, 1), () -> 0, tick -> {});
-  private final ArrayDeque<Runnable> starts = new ArrayDeque<>();
+  private final BlockingQueue<Runnable> starts = new LinkedBlockingQueue<>();
   private final ArrayDeque<StreamObserver<PutResponse>> running = new ArrayDeque<>();
   private final List<String> started = new ArrayList<>();
   private String tenant = "";
+  private long rate;
   private Server server;
   private ManagedChannel channel;
 
@@ -44,7 +52,8 @@ class FairShareInterceptorTest {
         running.add(response);
       }
     });
-    builder.intercept(new FairShareInterceptor(gate, (caller, client) -> tenant, starts::add));
+    builder.intercept(new AdmissionInterceptor(
+        () -> rate, WAITING_BYTES, gate, (caller, client) -> tenant, starts::add));
     server = builder.build().start();
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
   }
@@ -64,14 +73,7 @@ class FairShareInterceptorTest {
             .build());
   }
 
-  @Test
-  void aSmallCallPassesAFloodAndACancelledOneNeverStarts() {
-    Future<PutResponse> first = put("flood", "first", 64 << 10);
-    Future<PutResponse> cancelled = put("flood", "cancelled", 64 << 10);
-    Future<PutResponse> last = put("flood", "last", 64 << 10);
-    Future<PutResponse> small = put("light", "small", 1);
-    cancelled.cancel(true);
-
+  private void respondToAll() {
     while (!running.isEmpty()) {
       StreamObserver<PutResponse> response = running.remove();
       response.onNext(PutResponse.getDefaultInstance());
@@ -80,9 +82,54 @@ class FairShareInterceptorTest {
         starts.remove().run();
       }
     }
+  }
+
+  @Test
+  void aSmallCallPassesAFloodAndACancelledOneNeverStarts() {
+    Future<PutResponse> first = put("flood", "first", 64 << 10);
+    Future<PutResponse> cancelled = put("flood", "cancelled", 64 << 10);
+    Future<PutResponse> last = put("flood", "last", 64 << 10);
+    Future<PutResponse> small = put("light", "small", 1);
+    cancelled.cancel(true);
+
+    respondToAll();
 
     assertThat(started).containsExactly("first", "small", "last");
     assertThat(List.of(first, small, last)).allMatch(Future::isDone);
     assertThat(gate.waiting()).isZero();
+  }
+
+  @Test
+  void aCallThatWaitsForTheRateHoldsUpNoOther() {
+    rate = 1;
+    Future<PutResponse> first = put("tenant", "takes the tokens of minutes", 2 << 20);
+    Future<PutResponse> waiting = put("tenant", "waits", 64 << 10);
+    Future<PutResponse> refused = put("tenant", "finds no memory to wait", WAITING_BYTES);
+    Future<PutResponse> small = put("tenant", "small", 1);
+
+    assertThat(gate.waiting()).isOne();
+    respondToAll();
+
+    assertThat(started).containsExactly("takes the tokens of minutes", "small");
+    assertThat(List.of(first, small, refused)).allMatch(Future::isDone);
+    assertThat(waiting).isNotDone();
+    assertThatThrownBy(refused::get)
+        .hasMessageEndingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+  }
+
+  @Test
+  void aCallThatHasWaitedForTheRateDoesNotPassTheFairQueue() throws InterruptedException {
+    rate = 512;
+    Future<PutResponse> first = put("tenant", "first", 3 << 20);
+    Future<PutResponse> second = put("tenant", "second", 64 << 10);
+    if (gate.waiting() == 0) {
+      Objects.requireNonNull(starts.poll(1, TimeUnit.MINUTES)).run();
+    }
+
+    assertThat(started).containsExactly("first");
+    respondToAll();
+
+    assertThat(started).containsExactly("first", "second");
+    assertThat(List.of(first, second)).allMatch(Future::isDone);
   }
 }
