@@ -156,6 +156,9 @@ public final class Protocol {
    */
   public static final int IDLE_REGIONS = 12;
 
+  /** Feature level from which a transaction can commit at a primary key that it has not locked. */
+  public static final int LAST_AGENT_COMMITS = 12;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

@@ -145,6 +145,47 @@ class TransactionIT {
   }
 
   @Test
+  void writersOfOneCounterGetTheirOwnRevisionsAndEventsInOrder() {
+    int count = 72;
+    Bytes counter = key("g/counter");
+    Queue<WatchUpdate> updates = new ConcurrentLinkedQueue<>();
+    KeyRange range = KeyRange.of(key("f/item"), counter.next());
+    List<TxnResult> results = new ArrayList<>();
+    try (QuorateClient writer =
+            QuorateClient.open(client.config().withTimeouts(TIMEOUT, Duration.ofSeconds(5)));
+        Watch watch = client.watch(range, WatchOptions.DEFAULT, updates::add)) {
+      watch.started().join();
+      while (results.size() < count) {
+        IntStream.range(results.size(), results.size() + 12)
+            .mapToObj(i -> writer
+                .txn()
+                .then(TxnOp.put(key("f/item" + i), key("v")), TxnOp.add(counter, 1))
+                .commit())
+            .toList()
+            .forEach(result -> results.add(result.join()));
+      }
+      Awaitility.await().atMost(TIMEOUT).until(() -> events(updates).size() >= 2 * count);
+    }
+    List<Long> revisions = results.stream().map(TxnResult::revision).sorted().toList();
+    assertThat(revisions).doesNotHaveDuplicates();
+    List<WatchEvent> events = events(updates);
+    assertThat(events).hasSize(2 * count);
+    for (int i = 0; i < count; i++) {
+      assertThat(events.get(2 * i).kv().modRevision()).isEqualTo(revisions.get(i));
+      assertThat(events.get(2 * i + 1).kv().modRevision()).isEqualTo(revisions.get(i));
+      assertThat(events.get(2 * i + 1).kv().value()).isEqualTo(key(Integer.toString(i + 1)));
+    }
+    for (int i = 0; i < count; i++) {
+      assertThat(kv.get(key("f/item" + i)).orElseThrow().modRevision())
+          .isEqualTo(results.get(i).revision());
+    }
+  }
+
+  private static List<WatchEvent> events(Queue<WatchUpdate> updates) {
+    return updates.stream().flatMap(update -> update.events().stream()).toList();
+  }
+
+  @Test
   void aLeaseOverAllRegionsEndsAtOneRevision() {
     Lease lease = client.leases().grant(600).join();
     List<Bytes> keys = new ArrayList<>();

@@ -69,8 +69,7 @@ record AttemptPlan(
    * read. Other puts are not marked, since a blind primary costs its region a dedupe record.
    */
   List<KeyWrite> writes(Predicate<Bytes> contended) {
-    if (!reads.requests().hasKeyOperations()
-        || writes.stream().map(KeyWrite::key).noneMatch(contended)) {
+    if (writes.stream().map(KeyWrite::key).noneMatch(contended)) {
       return writes;
     }
     ReadSet read =

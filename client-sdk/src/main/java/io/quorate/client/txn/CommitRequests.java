@@ -51,6 +51,11 @@ public interface CommitRequests {
     return false;
   }
 
+  /** Returns whether the cluster is known to commit at a primary key without a lock. */
+  default boolean hasLastAgentCommits() {
+    return false;
+  }
+
   /** Returns a future that fails unless the cluster has a feature level. */
   default CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
     return CompletableFuture.allOf();
@@ -99,7 +104,11 @@ public interface CommitRequests {
   /** Locks a part. This and the next four requests fail if there is no response. */
   CompletableFuture<CommitEvent> prewrite(Head head, Part part, long deadlineNanos);
 
-  /** Commits the part with the primary key. */
+  /**
+   * Commits the part with the primary key.
+   *
+   * @param revision 0 for a last agent: its part is not locked, and is sent as by {@link #atOnce}
+   */
   CompletableFuture<CommitEvent> commitPrimary(
       Head head, Part part, long revision, long deadlineNanos);
 

@@ -64,7 +64,6 @@ final class CommitSession {
   private final Coordinator coordinator;
   private final Function<List<Part>, CompletableFuture<Void>> whileLocked;
   private final CompletableFuture<Verdict> outcome = new CompletableFuture<>();
-  private final CompletableFuture<Void> commitSent = new CompletableFuture<>();
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger pending = new AtomicInteger();
 
@@ -100,6 +99,11 @@ final class CommitSession {
 
   /** Starts the session. The future never fails. */
   CompletableFuture<Verdict> run(List<Part> parts) {
+    return run(parts, /* lastAgent= */ false);
+  }
+
+  /** @param lastAgent see {@link Coordinator#begin(List, boolean)} */
+  CompletableFuture<Verdict> run(List<Part> parts, boolean lastAgent) {
     post(() -> {
       deadline = requests.pause(deadlineNanos - System.nanoTime());
       Futures.onComplete(deadline, (over, ended) -> {
@@ -108,14 +112,9 @@ final class CommitSession {
         }
       });
       awaitHeartbeat();
-      coordinator.begin(parts).forEach(this::execute);
+      coordinator.begin(parts, lastAgent).forEach(this::execute);
     });
     return outcome;
-  }
-
-  /** Returns a future that completes when the commit was sent to the primary, if it ever is. */
-  CompletableFuture<Void> commitSent() {
-    return commitSent;
   }
 
   /**
@@ -206,7 +205,6 @@ final class CommitSession {
       request(
           commit.part(),
           () -> requests.commitPrimary(head, commit.part(), commit.revision(), deadlineNanos));
-      commitSent.complete(null);
     } else if (step instanceof CommitStep.Commit commit) {
       request(
           commit.part(),

@@ -35,7 +35,7 @@ public sealed interface CommitStep {
 
   /**
    * Commit the part with the primary key. This decides the transaction. Idempotent with the same
-   * revision.
+   * revision. Revision 0 commits a last agent, and must not be repeated.
    */
   record CommitPrimary(Part part, long revision) implements CommitStep {}
 

@@ -1,12 +1,12 @@
 package io.quorate.client.txn;
 
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.client.txn.CommitStep.Refusal;
 import io.quorate.client.txn.CommitStep.Verdict;
-import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
@@ -14,6 +14,7 @@ import io.quorate.model.RequestLimits;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,14 @@ final class Committer {
   /** Upper bound for the size of a commit request without its keys and its append. */
   private static final int COMMIT_BYTES = 256;
 
+  /**
+   * Heartbeats need a lock on the primary key. So only the first attempts of a small transaction
+   * use a last agent.
+   */
+  private static final int LAST_AGENT_ATTEMPTS = 3;
+
+  private static final int LAST_AGENT_WRITES = 16;
+
   /** A committed attempt with its commit revision. */
   record Done(TransactionId id, long revision) {}
 
@@ -36,6 +45,7 @@ final class Committer {
   private final CommitRequests requests;
   private final TransactionLimits limits;
   private final RetryBackoff retryBackoff;
+  private final HotKeys hotKeys = new HotKeys();
 
   Committer(CommitSession.Context context, RetryBackoff retryBackoff) {
     this.context = context;
@@ -113,10 +123,11 @@ final class Committer {
         .thenCompose(parts -> parts.size() == 1 && !primary.isAppend()
             ? condition.thenCompose(met ->
                 atOnce(attempt, head(attempt, start, primary, parts), parts.get(0), deadlineNanos))
-            : latch(attempt, writes, deadlineNanos)
-                .thenCompose(hot -> inTwoPhases(
-                    head(attempt, start, hot.orElse(primary), parts),
-                    hot.isPresent(),
+            : lastAgent(attempt, writes)
+                .map(last -> condition.thenCompose(
+                    met -> withLastAgent(attempt, start, last, parts, writes, deadlineNanos)))
+                .orElseGet(() -> inTwoPhases(
+                    head(attempt, start, primary, parts),
                     parts,
                     writes,
                     condition,
@@ -130,60 +141,70 @@ final class Committer {
         Part.spans(parts));
   }
 
-  /**
-   * Takes the latches of the keys that an attempt is about to lock. If it writes a taken key
-   * blindly, it waits: its prewrite would be refused now, and is still valid later. An attempt with
-   * a turn or a reservation does not wait, since the holder of the latch may wait for these.
-   *
-   * @return the blind write for which the attempt had to compete, if it can be the primary
-   */
-  private CompletableFuture<Optional<KeyWrite>> latch(
-      Attempt attempt, List<KeyWrite> writes, long deadlineNanos) {
-    if (writes.size() > RetryBackoff.LATCHES_MAX || !attempt.reserved().isEmpty()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+  /** Returns whether a blind write of the key can be a last agent, because it had conflicts. */
+  boolean isHot(Attempt attempt, Bytes key) {
+    return requests.hasLastAgentCommits()
+        && (attempt.contended().containsKey(key) || hotKeys.conflicts(key) > 0);
+  }
+
+  /** Returns the blind put or update with the most conflicts, if the attempt need not lock it. */
+  private Optional<KeyWrite> lastAgent(Attempt attempt, List<KeyWrite> writes) {
+    if (attempt.number() > LAST_AGENT_ATTEMPTS
+        || writes.size() > LAST_AGENT_WRITES
+        || primary(writes).isAppend()) {
+      return Optional.empty();
     }
-    List<Bytes> keys = writes.stream().map(KeyWrite::key).toList();
-    boolean latched = retryBackoff.latches().tryAcquire(keys, attempt.id());
-    Optional<KeyWrite> hot = writes.stream()
-        .filter(write -> write.blind() && isContended(attempt, write.key()))
-        .findFirst();
-    return (latched || hot.isEmpty() || !attempt.contended().isEmpty()
-            ? CompletableFuture.allOf()
-            : retryBackoff.queueForLatches(attempt, keys, deadlineNanos))
-        .thenApply(done -> hot.filter(write -> !primary(writes).isAppend()));
+    List<KeyWrite> hot = writes.stream()
+        .filter(write -> write.blind() && !write.isDeletion() && isHot(attempt, write.key()))
+        .toList();
+    hot.stream()
+        .map(KeyWrite::key)
+        .filter(key -> attempt.contended().containsKey(key))
+        .forEach(hotKeys::onConflict);
+    return hot.stream().max(Comparator.comparingLong(write -> hotKeys.conflicts(write.key())));
   }
 
-  /** Returns whether another transaction writes the key, or has done so in an earlier attempt. */
-  boolean isContended(Attempt attempt, Bytes key) {
-    return attempt.contended().containsKey(key)
-        || retryBackoff.latches().isTaken(key, attempt.id());
+  /** Locks all other keys, and then commits by the write of the hot key. */
+  private CompletableFuture<Done> withLastAgent(
+      Attempt attempt,
+      long start,
+      KeyWrite last,
+      List<Part> whole,
+      List<KeyWrite> writes,
+      long deadlineNanos) {
+    List<Part> parts = whole.stream()
+        .map(part -> Part.of(
+            part.writes().stream()
+                .filter(write -> !write.key().equals(last.key()))
+                .toList(),
+            part.reads()))
+        .filter(part -> !part.writes().isEmpty() || !part.reads().isEmpty())
+        .collect(Collectors.toCollection(ArrayList::new));
+    Head head = head(attempt, start, last, parts);
+    parts.add(Part.of(List.of(last), List.of()));
+    return new CommitSession(context, head, deadlineNanos, locked -> CompletableFuture.allOf())
+        .run(parts, /* lastAgent= */ true)
+        .thenCompose(verdict -> verdict instanceof CommitStep.Unknown unknown
+            // Without its id: the primary shows no status while this commit may still arrive.
+            ? CompletableFuture.failedFuture(new OutcomeUnknownException(
+                "the outcome of the transaction is unknown: " + unknown.why()))
+            : result(head.id(), verdict, writes));
   }
 
-  /**
-   * @param hotPrimary whether others wait for the latch of the primary key. The next of them gets
-   *     it when the commit is sent, so that its prewrite follows in the same round of the log
-   */
   private CompletableFuture<Done> inTwoPhases(
       Head head,
-      boolean hotPrimary,
       List<Part> parts,
       List<KeyWrite> writes,
       CompletableFuture<Void> condition,
       long deadlineNanos) {
-    TransactionId id = head.id();
     CommitSession session = new CommitSession(context, head, deadlineNanos, locked -> condition);
-    if (hotPrimary) {
-      Futures.ignore(session
-          .commitSent()
-          .thenRun(() -> retryBackoff.latches().release(id.id(), id.primary())));
-    }
     CompletableFuture<CommitStep.Verdict> outcome = session.run(parts);
     session.abortOnFailure(condition);
     return outcome.thenCompose(verdict -> {
       if (condition.isCompletedExceptionally()) {
         condition.join();
       }
-      return result(id, verdict, writes);
+      return result(head.id(), verdict, writes);
     });
   }
 

@@ -102,6 +102,7 @@ public final class Coordinator {
   private int lastNumber;
   private long minCommit;
   private long revision;
+  private boolean lastAgent;
   private boolean late;
   private boolean decided;
   private @Nullable Verdict verdict;
@@ -124,10 +125,27 @@ public final class Coordinator {
    * key.
    */
   public List<CommitStep> begin(List<Part> parts) {
+    return begin(parts, /* lastAgent= */ false);
+  }
+
+  /**
+   * @param lastAgent whether the primary key is a part of its own that is never locked. It is
+   *     committed in one phase when all other parts are locked
+   */
+  List<CommitStep> begin(List<Part> parts, boolean lastAgent) {
     if (lastNumber > 0 || parts.stream().noneMatch(part -> part.writes(primary))) {
       throw new IllegalStateException("started twice, or without the primary key " + primary);
     }
-    parts.forEach(part -> steps.add(new CommitStep.Prewrite(add(part).part)));
+    this.lastAgent = lastAgent;
+    for (Part part : parts) {
+      Slot slot = add(part);
+      if (lastAgent && part.writes(primary)) {
+        slot.state = PartState.HELD;
+        slot.untouched = true;
+      } else {
+        prewrite(slot);
+      }
+    }
     return taken();
   }
 
@@ -260,8 +278,9 @@ public final class Coordinator {
   }
 
   private void requestRevision() {
-    phase = Phase.REQUESTING_REVISION;
-    steps.add(new CommitStep.Stamp());
+    phase = lastAgent ? Phase.COMMITTING : Phase.REQUESTING_REVISION;
+    steps.add(
+        lastAgent ? new CommitStep.CommitPrimary(primarySlot().part, 0) : new CommitStep.Stamp());
   }
 
   private void onRevisionAssigned(long number) {
@@ -298,6 +317,14 @@ public final class Coordinator {
         }
       }
       finishIfSettled();
+    } else if (lastAgent && verdict == null) {
+      // A refusal need not bind an earlier copy of the request. A rollback at the primary does.
+      verdict = refusalOf(event, number);
+      if (verdict != null) {
+        steps.add(new CommitStep.RollBack(slot.part));
+      }
+    } else if (verdict != null && event instanceof RolledBack back && back.part() == number) {
+      abort(verdict);
     } else if (event instanceof Pushed pushed
         && pushed.part() == number
         && pushed.revision() == revision) {
@@ -317,6 +344,18 @@ public final class Coordinator {
       decide(new Unknown(refused.message()));
       phase = Phase.ENDED;
     }
+  }
+
+  private static @Nullable Verdict refusalOf(CommitEvent event, int part) {
+    if (event instanceof Locked locked && locked.part() == part) {
+      return new Conflict("another transaction holds a lock", locked.locks());
+    }
+    if (event instanceof Conflicted conflicted && conflicted.part() == part) {
+      return new Conflict(conflicted);
+    }
+    return event instanceof Refused refused && refused.part() == part
+        ? new Refusal(refused.code(), refused.message())
+        : null;
   }
 
   private void whileFinishing(CommitEvent event) {
@@ -458,7 +497,7 @@ public final class Coordinator {
     slot.silent = true;
     boolean again = slot.repeats++ < maxRepeats;
     if (phase == Phase.COMMITTING) {
-      if (again && !late) {
+      if (again && !late && !lastAgent) {
         request(slot);
       } else {
         decide(new Unknown(reason));

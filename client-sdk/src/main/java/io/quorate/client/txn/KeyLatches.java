@@ -162,15 +162,6 @@ final class KeyLatches {
     wake(granted);
   }
 
-  /** Releases one latch of an attempt, if it has it. */
-  void release(Bytes attempt, Bytes key) {
-    List<Waiter> granted;
-    synchronized (this) {
-      granted = holders.remove(key, attempt) ? grant(List.of(key)) : List.of();
-    }
-    wake(granted);
-  }
-
   /**
    * Grants latches to the first waiting attempt, and to those in the queues of the keys. Visits no
    * queue of a taken key.

@@ -7,6 +7,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RangeScan;
@@ -82,6 +83,11 @@ public final class RegionTxnCalls implements CommitRequests {
   @Override
   public boolean hasKeyOperations() {
     return regions.features().has(Protocol.KEY_OPERATIONS);
+  }
+
+  @Override
+  public boolean hasLastAgentCommits() {
+    return regions.features().has(Protocol.LAST_AGENT_COMMITS);
   }
 
   @Override
@@ -203,6 +209,9 @@ public final class RegionTxnCalls implements CommitRequests {
   @Override
   public CompletableFuture<CommitEvent> commitPrimary(
       Head head, Part part, long revision, long deadlineNanos) {
+    if (revision == 0) {
+      return commitLastAgent(head, part, deadlineNanos);
+    }
     CommitRequest body = TxnMessages.commit(head, part, revision);
     return events(
         part,
@@ -218,6 +227,20 @@ public final class RegionTxnCalls implements CommitRequests {
                 new CommitEvent.Committed(part.number(), response.getCommit().getCommitRevision()),
             deadlineNanos),
         revision);
+  }
+
+  private CompletableFuture<CommitEvent> commitLastAgent(Head head, Part part, long deadlineNanos) {
+    PrewriteRequest body = TxnMessages.prewrite(head, part, /* keptLeases= */ true)
+        .setAtOnce(true)
+        .setLastAgent(true)
+        .addAllSpans(head.spans().stream().map(Wire::range).toList())
+        .build();
+    return prewrite(part, body, /* writes= */ true, deadlineNanos)
+        .exceptionallyCompose(
+            failure -> CallResults.unwrap(failure) instanceof UnavailableException notDone
+                ? CompletableFuture.completedFuture(new CommitEvent.Conflicted(
+                    part.number(), Bytes.EMPTY, String.valueOf(notDone.getMessage())))
+                : CompletableFuture.failedFuture(failure));
   }
 
   @Override

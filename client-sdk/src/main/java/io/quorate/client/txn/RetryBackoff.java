@@ -141,22 +141,6 @@ record RetryBackoff(
   }
 
   /**
-   * Waits for the latches of keys before an attempt locks them. The attempt gives up the latches
-   * that it has, so that there is no circular wait. Fails at the deadline.
-   */
-  CompletableFuture<Void> queueForLatches(Attempt attempt, List<Bytes> keys, long deadlineNanos) {
-    leaveQueues(attempt);
-    CompletableFuture<Void> granted = latches.acquire(keys, attempt.id());
-    watchHolders(attempt.id(), granted, deadlineNanos);
-    return granted.thenRun(() -> {
-      if (deadlineNanos - System.nanoTime() <= 0) {
-        throw new UnavailableException(
-            "not committed: other transactions of this client wrote its keys until its deadline");
-      }
-    });
-  }
-
-  /**
    * Ends the wait for latches at the deadline, or if their holders have not changed for some time.
    */
   private void watchHolders(Bytes attempt, CompletableFuture<Void> granted, long deadlineNanos) {

@@ -358,7 +358,7 @@ public final class TransactionClient {
     if (tooMuch.isPresent()) {
       return CompletableFuture.failedFuture(tooMuch.get());
     }
-    List<KeyWrite> writes = plan.writes(key -> committer.isContended(attempt, key));
+    List<KeyWrite> writes = plan.writes(key -> committer.isHot(attempt, key));
     return committer
         .commit(attempt, reads.start(), writes, plan.readSet(), condition, reads.deadlineNanos())
         .thenCompose(done -> readUpdated(done, reads, writes)

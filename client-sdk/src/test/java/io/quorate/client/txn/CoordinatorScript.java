@@ -81,6 +81,48 @@ class CoordinatorScript {
     assertThat(coordinator.ended()).isTrue();
   }
 
+  private void beginLastAgentCommit() {
+    assertThat(coordinator.begin(List.of(FIRST, SECOND), /* lastAgent= */ true))
+        .containsExactly(new Prewrite(SECOND));
+    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new CommitPrimary(FIRST, 0));
+  }
+
+  @Test
+  void lastAgentAssignsTheRevision() {
+    beginLastAgentCommit();
+    assertThat(coordinator.on(new Committed(1, 10)))
+        .containsExactly(new Decide(new Done(10)), new Commit(SECOND, 10));
+    assertThat(coordinator.on(new Committed(2, 10))).containsExactly(new Forget());
+  }
+
+  @Test
+  void refusedLastAgentIsRolledBackBeforeTheLocks() {
+    beginLastAgentCommit();
+    assertThat(coordinator.on(new Locked(1, List.of(LOCK)))).containsExactly(new RollBack(FIRST));
+    assertThat(coordinator.on(new RolledBack(1))).containsExactly(new RollBack(SECOND));
+    assertThat(coordinator.on(new RolledBack(2)))
+        .containsExactly(
+            new Decide(new Conflict("another transaction holds a lock", List.of(LOCK))));
+  }
+
+  @Test
+  void locksStayIfAnEarlierCopyOfARefusedLastAgentHasCommitted() {
+    beginLastAgentCommit();
+    assertThat(coordinator.on(new Refused(1, RefusalCode.LEASE_NOT_FOUND, "no lease")))
+        .containsExactly(new RollBack(FIRST));
+    assertThat(coordinator.on(new Refused(1, RefusalCode.TXN_COMMITTED, "committed")))
+        .containsExactly(new Decide(new Unknown("committed")));
+    assertThat(coordinator.ended()).isTrue();
+  }
+
+  @Test
+  void silentLastAgentIsNeitherRepeatedNorRolledBack() {
+    beginLastAgentCommit();
+    assertThat(coordinator.on(new Silent(1, "lost")))
+        .containsExactly(new Decide(new Unknown("lost")));
+    assertThat(coordinator.ended()).isTrue();
+  }
+
   @Test
   void noRevisionIsRequestedBeforeTheLastLock() {
     begin();

@@ -35,17 +35,6 @@ final class KeyLatchesTest {
     assertThat(latches.isTaken(B, attempt(1))).isTrue();
   }
 
-  @Test
-  void oneLatchIsPassedOnBeforeTheOthers() {
-    assertThat(latches.tryAcquire(List.of(A, B), attempt(0))).isTrue();
-    CompletableFuture<Void> next = latches.acquire(List.of(A), attempt(1));
-    latches.release(attempt(0), A);
-    assertThat(next).isDone();
-    assertThat(latches.isTaken(B, attempt(1))).isTrue();
-    latches.release(attempt(0));
-    assertThat(latches.isTaken(A, attempt(2))).isTrue();
-  }
-
   /** As when the client is closed. */
   @Test
   void aLongQueueOfAttemptsThatEndAtOnceIsServedWhole() {

@@ -88,23 +88,17 @@ class ContentionSimulation {
     assertThat(many).allMatch(one -> one.leastShare() > 0.3);
   }
 
-  /** Without latches before the prewrite, nearly every transaction is rolled back once. */
+  /** With a lock on the common key, they would commit no more than one client alone. */
   @Test
-  void writersOfOneCommonKeyMostlyFollowEachOtherWithoutConflicts() {
+  void writersOfOneCommonKeyShareLogEntries() {
+    Result alone = new Run(databases, 1, 2).playCommonKey(1, /* functions= */ false);
     for (boolean functions : List.of(true, false)) {
-      Run run = new Run(databases, 64, 2);
-      Result many = run.playCommonKey(1, functions);
-      assertThat(run.rollbacks).as("%s", many).isLessThan(many.done() * 2 / 3);
+      Run run = new Run(databases, 6, 2);
+      Result many = run.playCommonKey(functions ? 1 : 3, functions);
+      assertThat(many.done()).as("%s beside %s", many, alone).isGreaterThan(5 * alone.done() / 2);
+      assertThat(run.rollbacks).as("%s", many).isLessThan(many.done() / 4);
       assertThat(many.leastShare()).as("%s", many).isGreaterThan(0.3);
     }
-  }
-
-  @Test
-  void writersOfOneCommonKeyInSeveralProcessesAllGoOn() {
-    Result alone = new Run(databases, 1, 2).playCommonKey(1, /* functions= */ false);
-    Result many = new Run(databases, 64, 2).playCommonKey(3, /* functions= */ false);
-    assertThat(many.done()).as("%s beside %s", many, alone).isGreaterThan(alone.done() / 2);
-    assertThat(many.leastShare()).as("%s", many).isGreaterThan(0.3);
   }
 
   @Test
@@ -150,7 +144,6 @@ class ContentionSimulation {
     private final long[] done;
     private long attempts;
     private long rollbacks;
-    private SimWire.Weather weather = SimWire.Weather.FINE;
     private boolean over;
     private boolean disturbed;
 
@@ -183,8 +176,6 @@ class ContentionSimulation {
      * @param functions whether they use {@code transact} instead of etcd's transactions
      */
     Result playCommonKey(int processes, boolean functions) {
-      // Unlike on a stream, a prewrite can still pass the commit that was sent at the same moment.
-      weather = new SimWire.Weather(0, 0, 0, 0, 10_000, 1500);
       split(2);
       List<TransactionClient> shared =
           IntStream.range(0, processes).mapToObj(this::client).toList();
@@ -285,7 +276,7 @@ class ContentionSimulation {
     }
 
     private SimWire wire(int number) {
-      return new SimWire(cluster, weather, number + 1, new SimProcess(scheduler));
+      return new SimWire(cluster, SimWire.Weather.FINE, number + 1, new SimProcess(scheduler));
     }
 
     private TransactionClient client(int number) {

@@ -270,6 +270,11 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return true;
   }
 
+  @Override
+  public boolean hasLastAgentCommits() {
+    return true;
+  }
+
   private static PrewriteRequest.Builder prewrite(Head head, Part part) {
     PrewriteRequest.Builder body = PrewriteRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
@@ -294,6 +299,15 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   @Override
   public CompletableFuture<CommitEvent> commitPrimary(
       Head head, Part part, long revision, long deadlineNanos) {
+    if (revision == 0) {
+      PrewriteRequest.Builder last = prewrite(head, part).setAtOnce(true).setLastAgent(true);
+      head.spans().forEach(span -> last.addSpans(Wire.range(span)));
+      return event(
+          part,
+          0,
+          wire.request(part.key(), part.span(), false, Request.newBuilder().setPrewrite(last)),
+          response -> new CommitEvent.Committed(part.number(), response.getRevision()));
+    }
     CommitRequest.Builder body = CommitRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
         .setPrimary(head.id().primary().toByteString())

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.KeyValue;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
@@ -29,7 +31,9 @@ import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -79,6 +83,22 @@ class TxnSimulation {
     run.play();
   }
 
+  /** The same with a blind put of one common key, which becomes a last agent after a conflict. */
+  @Seeds(20)
+  void transactionsThatWriteOneCommonKey(long seed) {
+    Run run = new Run(seed, 4, 4, true, true);
+    run.common = true;
+    run.play();
+  }
+
+  @Test
+  void lastAgentsCommitWithoutFaults() {
+    Run run = new Run(1, 6, 6, false, false);
+    run.common = true;
+    run.play();
+    assertThat(run.lastAgents).isGreaterThan(6);
+  }
+
   /**
    * Regression: the right region of an aborted merge stayed frozen forever. It received the result
    * only after the left region had been merged into a third one.
@@ -91,6 +111,7 @@ class TxnSimulation {
   /** One run with its regions, clients and faults. */
   private static final class Run {
     private static final List<String> KEYS = List.of("b", "c", "y", "z");
+    private static final String COMMON = "x";
 
     private final SimScheduler scheduler;
     private final SimOracle oracle;
@@ -105,6 +126,11 @@ class TxnSimulation {
     private int busy;
     private boolean over;
     private boolean scans;
+
+    /** Whether each transaction also puts its first appended value under a common key. */
+    private boolean common;
+
+    private int lastAgents;
 
     Run(long seed, int clients, int each, boolean bad, boolean changesRegions) {
       this.clients = clients;
@@ -248,6 +274,11 @@ class TxnSimulation {
       }
       assertThat(done[0]).as("the last look").isTrue();
       assertThat(StrictSerializability.anomalies(history)).isEmpty();
+      if (common) {
+        assertThat(versions(reader, COMMON))
+            .as("each transaction wrote the common key once, at the revision of its other keys")
+            .isEqualTo(firstAppends(reader));
+      }
       assertThat(history.stream().filter(txn -> txn.outcome() == Outcome.COMMITTED))
           .as("%s", history)
           .hasSizeGreaterThanOrEqualTo(bad ? 1 : 2);
@@ -260,6 +291,33 @@ class TxnSimulation {
       }
       for (int store = 2; store <= cluster.stores(); store++) {
         assertThat(cluster.sums(store)).as("ReplicasAreEqual").isEqualTo(cluster.sums(1));
+      }
+    }
+
+    /** Returns the revisions at which the committed transactions appended their first values. */
+    private Map<Long, Long> firstAppends(Client reader) {
+      Map<Long, Long> all = new HashMap<>();
+      KEYS.forEach(name -> all.putAll(versions(reader, name)));
+      Map<Long, Long> first = new HashMap<>();
+      all.forEach((value, revision) -> first.merge(revision, value, Math::min));
+      all.keySet().retainAll(first.values());
+      return all;
+    }
+
+    /** Returns the revision of each version of a key, by its last value. */
+    private Map<Long, Long> versions(Client reader, String name) {
+      Map<Long, Long> revisions = new HashMap<>();
+      for (long at = 0; ; ) {
+        CompletableFuture<RangeResult> read = reader.calls.range(
+            KeyRange.single(key(name)), RangeOptions.DEFAULT.at(at), false, SimTxnCalls.never());
+        assertThat(scheduler.runUntil(read::isDone, 30 * SECOND)).isTrue();
+        Optional<KeyValue> version = read.join().kvs().stream().findFirst();
+        if (version.isEmpty()) {
+          return revisions;
+        }
+        List<Long> values = values(version);
+        at = version.get().modRevision() - 1;
+        assertThat(revisions.put(values.get(values.size() - 1), at + 1)).isNull();
       }
     }
 
@@ -278,11 +336,11 @@ class TxnSimulation {
         wire = new SimWire(cluster, weather, number, process);
         calls = new SimTxnCalls(wire, oracle.port(1), number);
         transactions = new TransactionClient(
-            calls,
-            calls.resolver(),
-            TransactionLimits.defaults(),
-            Duration.ofSeconds(10),
-            step -> true);
+            calls, calls.resolver(), TransactionLimits.defaults(), Duration.ofSeconds(10), step -> {
+              lastAgents +=
+                  step instanceof CommitStep.CommitPrimary commit && commit.revision() == 0 ? 1 : 0;
+              return true;
+            });
         if (crashing && scheduler.chance(0.5)) {
           // Most clients die within the few round trips of a transaction.
           long life = scheduler.pick(0, scheduler.chance(0.8) ? 60 * MILLISECOND : 2 * SECOND);
@@ -319,6 +377,7 @@ class TxnSimulation {
                   return scan(tx, steps)
                       .thenCompose(read -> body(tx, drawn, 0, steps))
                       .thenApply(done -> {
+                        putCommonKey(tx, steps);
                         history.set(
                             place,
                             new SeenTxn(id, steps, Outcome.UNKNOWN, started[0], SeenTxn.NEVER));
@@ -347,6 +406,15 @@ class TxnSimulation {
         if (left == each) {
           // Dead clients are not waited for.
           watchOver();
+        }
+      }
+
+      private void putCommonKey(Transaction tx, List<Step> steps) {
+        for (Step step : steps) {
+          if (common && step instanceof Append append) {
+            tx.put(key(COMMON), text(List.of(append.value())));
+            return;
+          }
         }
       }
 
@@ -394,7 +462,8 @@ class TxnSimulation {
         for (int i = (int) scheduler.pick(2, 4); i > 0; i--) {
           steps.add((int) scheduler.pick(0, 2L * KEYS.size() - 1));
         }
-        return steps;
+        // Two appends to one key would be one version.
+        return common ? steps.stream().distinct().limit(2).toList() : steps;
       }
 
       private CompletableFuture<Boolean> body(

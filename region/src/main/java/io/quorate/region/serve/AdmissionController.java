@@ -19,6 +19,7 @@ import io.quorate.region.command.Refusal;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
@@ -43,6 +44,7 @@ import io.quorate.region.serve.watch.Resolver;
 import io.quorate.region.serve.write.WriteLoop;
 import io.quorate.region.split.LoadSample;
 import io.quorate.region.storage.RegionStore;
+import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.TxnLimits;
 import io.quorate.region.wire.Parsed;
 import io.quorate.region.wire.Requests;
@@ -324,16 +326,20 @@ final class AdmissionController {
    * another prewrite.
    */
   private boolean isFull(Command command) {
-    return command instanceof Prewrite prewrite
-        && (!store
-                .memory()
-                .admitsLocks(
-                    NamespaceKeys.of(context.descriptor().range()),
-                    prewrite.lockHolder(),
-                    prewrite.weight(),
-                    context.now())
-            || store.locks().size() >= TxnLimits.MAX_LOCKS
-            || store.locks().recordCount() >= TxnLimits.MAX_RECORDS);
+    if (command instanceof LastAgentCommit last) {
+      OnePhaseCommit commit = last.commit();
+      return isFull(new LockHolder(commit.txn(), commit.start(), last.primary(), 0), last.weight());
+    }
+    return command instanceof Prewrite prewrite && isFull(prewrite.lockHolder(), prewrite.weight());
+  }
+
+  private boolean isFull(LockHolder holder, int weight) {
+    return !store
+            .memory()
+            .admitsLocks(
+                NamespaceKeys.of(context.descriptor().range()), holder, weight, context.now())
+        || store.locks().size() >= TxnLimits.MAX_LOCKS
+        || store.locks().recordCount() >= TxnLimits.MAX_RECORDS;
   }
 
   private void admitRange(Call call, boolean serializable) {
@@ -427,6 +433,9 @@ final class AdmissionController {
     LockWaitLoop lockWaits = paths.lockWaits();
     if (command instanceof Prewrite prewrite) {
       return lockWaits.check(prewrite.lockHolder(), prewrite.what());
+    }
+    if (command instanceof LastAgentCommit last) {
+      return lockWaits.check(last);
     }
     return command instanceof OnePhaseCommit write
         ? lockWaits.check(write.txn(), write.what(), /* atOnce= */ true)

@@ -27,6 +27,7 @@ import io.quorate.region.command.Result;
 import io.quorate.region.command.Validation;
 import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteTxnRecords;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
@@ -124,7 +125,8 @@ public final class TxnMessages {
       }
     }
     if (request.getAtOnce()) {
-      return new Parsed.Write(new OnePhaseCommit(txn, start, what));
+      OnePhaseCommit commit = new OnePhaseCommit(txn, start, what);
+      return new Parsed.Write(request.getLastAgent() ? lastAgent(request, commit) : commit);
     }
     int ttl = request.getTtlMs();
     if (ttl < 1 || ttl > TxnLimits.MAX_TTL_MILLIS) {
@@ -135,13 +137,26 @@ public final class TxnMessages {
       throw malformed("each lock has a copy of the primary key, and these exceed "
           + MemoryBudget.LARGEST_TRANSACTION + " bytes in one region; use fewer or shorter keys");
     }
+    LockHolder lockHolder =
+        new LockHolder(txn, start, key(Bytes.of(request.getPrimary())), ttl, request.getYielding());
+    return new Parsed.Write(new Prewrite(lockHolder, what, spans(request)));
+  }
+
+  /** A deletion is refused, since it may leave no version by which a retry is recognized. */
+  private static LastAgentCommit lastAgent(PrewriteRequest request, OnePhaseCommit commit) {
+    if (!commit.routes().equals(List.of(Bytes.of(request.getPrimary())))
+        || !commit.addsData()
+        || request.getReadsCount() > 0) {
+      throw malformed("a last-agent commit may only put or update the primary key");
+    }
+    return new LastAgentCommit(commit, spans(request));
+  }
+
+  private static List<KeyRange> spans(PrewriteRequest request) {
     if (request.getSpansCount() > TxnLimits.MAX_SPANS) {
       throw malformed("a transaction may have at most " + TxnLimits.MAX_SPANS + " spans");
     }
-    LockHolder lockHolder =
-        new LockHolder(txn, start, key(Bytes.of(request.getPrimary())), ttl, request.getYielding());
-    return new Parsed.Write(new Prewrite(
-        lockHolder, what, request.getSpansList().stream().map(Wire::range).toList()));
+    return request.getSpansList().stream().map(Wire::range).toList();
   }
 
   private static List<ReadWriteSet.Write> writes(List<TxnMutation> mutations) {

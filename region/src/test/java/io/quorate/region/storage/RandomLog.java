@@ -23,6 +23,7 @@ import io.quorate.region.command.lease.RepairLeases;
 import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteLockedKeys;
 import io.quorate.region.command.txn.DeleteTxnRecords;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
@@ -228,6 +229,10 @@ final class RandomLog {
     }
     ReadWriteSet what = new ReadWriteSet(
         writes, random.nextInt(4) == 0 ? List.of(KeyRange.single(plain.key())) : List.of());
+    if (!writes.get(0).intent().delete() && random.nextInt(6) == 0) {
+      return new LastAgentCommit(
+          new OnePhaseCommit(txn, start, new ReadWriteSet(writes.subList(0, 1), List.of())), ALL);
+    }
     return random.nextInt(3) == 0
         ? new OnePhaseCommit(txn, start, what)
         : new Prewrite(new LockHolder(txn, start, writes.get(0).key(), 100), what, ALL);

@@ -50,6 +50,7 @@ import io.quorate.region.command.lease.RepairLeases;
 import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteLockedKeys;
 import io.quorate.region.command.txn.DeleteTxnRecords;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
@@ -329,6 +330,7 @@ final class RegionSamples {
   private void transactionCommands() {
     command("prewrite", new Prewrite(HOLDER, WRITES, SPANS));
     command("one-phase-commit", new OnePhaseCommit(TXN, 1, WRITES));
+    command("last-agent-commit", new LastAgentCommit(new OnePhaseCommit(TXN, 1, WRITES), SPANS));
     command("commit", new PrimaryTxnCommand.Commit(TXN, KEY, 1, SPANS));
     command("roll-back", new PrimaryTxnCommand.RollBack(TXN, 1, KEY, SPANS));
     command("abandon", new PrimaryTxnCommand.Abandon(TXN, 1, KEY));

@@ -33,7 +33,7 @@ class BoundsCoverageTest {
       "its work and response are at most a few times its own size, or that of one value",
       "UPDATE APPEND RESTORE IMPORT_KEYS KEY_TIME_TO_LIVE LEASE_REGISTER LEASE_KEEP_ALIVE LEASE_TIME_TO_LIVE CHECK_TXN TXN_HEARTBEAT"
           + " FORGET_TXN LOCK_WAIT UNKNOWN Update Append Restore Import ExpireKeys Attach Close Revoke Checkpoint Register Finish"
-          + " OnePhaseCommit Push Abandon DeleteTxnRecords KV/Compact Lease/LeaseKeepAlive Lock/Unlock Election/Proclaim"
+          + " OnePhaseCommit LastAgentCommit Push Abandon DeleteTxnRecords KV/Compact Lease/LeaseKeepAlive Lock/Unlock Election/Proclaim"
           + " Election/Leader Election/Resign",
       "it releases locks, whose memory the row of transactions bounds",
       "ROLLBACK RollBack CommitWithAppend",

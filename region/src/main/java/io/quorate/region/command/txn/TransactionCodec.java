@@ -25,6 +25,7 @@ public final class TransactionCodec {
   static final int FORGET = 47;
   static final int COMMIT_WITH_APPEND = 48;
   static final int DELETE_LOCKED_KEYS = 49;
+  static final int LAST_AGENT_COMMIT = 50;
 
   /** The log contains positions in this list, so its order must never change. */
   static final List<ResolveLocks.Fate> DECISIONS =
@@ -34,7 +35,7 @@ public final class TransactionCodec {
 
   /** Returns whether this codec decodes the kind. */
   public static boolean knows(int kind) {
-    return kind >= PREWRITE && kind <= DELETE_LOCKED_KEYS;
+    return kind >= PREWRITE && kind <= LAST_AGENT_COMMIT;
   }
 
   /** Decodes the fields after the kind. */
@@ -44,6 +45,10 @@ public final class TransactionCodec {
         new Prewrite(LockCodec.readHolder(in), ReadWriteSet.read(in), Ranges.read(in));
       case WRITE_AT_ONCE ->
         new OnePhaseCommit(TxnId.read(in), in.takeVarint(), ReadWriteSet.read(in));
+      case LAST_AGENT_COMMIT ->
+        new LastAgentCommit(
+            new OnePhaseCommit(TxnId.read(in), in.takeVarint(), ReadWriteSet.read(in)),
+            Ranges.read(in));
       case COMMIT ->
         new PrimaryTxnCommand.Commit(
             TxnId.read(in), in.takeBytes(), in.takeVarint(), Ranges.read(in));

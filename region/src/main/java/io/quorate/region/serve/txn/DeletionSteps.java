@@ -9,6 +9,7 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.txn.DeleteLockedKeys;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
@@ -182,7 +183,8 @@ public final class DeletionSteps {
     if (command instanceof OnePhaseCommit commit) {
       return singleKeys(commit.what());
     }
-    return command instanceof TransactionCommand || command instanceof LeaseCommand
+    return (command instanceof TransactionCommand && !(command instanceof LastAgentCommit))
+            || command instanceof LeaseCommand
         ? List.of()
         : call.footprint().keys();
   }

@@ -10,6 +10,7 @@ import io.quorate.proto.Response;
 import io.quorate.region.command.LockConflicts;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Refusal;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.storage.RegionStore;
@@ -290,6 +291,20 @@ public final class LockWaitLoop {
         .findFirst()
         .map(range -> Refusal.turn(range.start()))
         .or(() -> check(holder.txn(), what, /* atOnce= */ false));
+  }
+
+  /**
+   * Returns a refusal if another transaction has reserved the key, and ends the turn of this one.
+   * Like a plain write it ignores the turns of others, or the queue of a hot key would never end.
+   */
+  public Optional<Refusal> check(LastAgentCommit last) {
+    TxnId txn = last.commit().txn();
+    if (awaited) {
+      context.post(() -> leave(last.routes(), txn));
+    }
+    return reserved && reservations.isTaken(KeyRange.single(last.primary()), txn)
+        ? Optional.of(Refusal.turn(last.primary()))
+        : Optional.empty();
   }
 
   /**

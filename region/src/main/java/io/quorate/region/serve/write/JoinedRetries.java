@@ -5,6 +5,7 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Result;
 import io.quorate.region.command.txn.CommitWithAppend;
+import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
@@ -47,7 +48,7 @@ final class JoinedRetries {
     }
     return command instanceof OnePhaseCommit commit
         ? commit.what().writes().stream().anyMatch(write -> !write.intent().delete())
-        : isCommitStep(command) || changedKeys(done.result());
+        : command instanceof LastAgentCommit || isCommitStep(command) || changedKeys(done.result());
   }
 
   private static boolean changedKeys(Result result) {
