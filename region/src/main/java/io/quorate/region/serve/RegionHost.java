@@ -376,11 +376,6 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     });
   }
 
-  /** Returns the number of leases that the region owns, also at a follower. Thread-safe. */
-  public long storedLeases() {
-    return machine.store().leaseRecords().count();
-  }
-
   /** Returns the whole record of a lease that the region owns. Blocks on disk I/O. */
   public Optional<LeaseRecord> storedLease(long lease) {
     return Optional.ofNullable(machine.store().leases().home(lease));

@@ -61,6 +61,16 @@ public final class SplitKeys {
   }
 
   /**
+   * Returns whether a region is split by its leases now. A split stops grants for flushes and
+   * elections, so it waits for the end of a burst, as long as one split can still divide them all.
+   *
+   * @param before number of leases at the previous check
+   */
+  public static boolean isDueByLeases(int count, int before, int limit) {
+    return count > limit && (count - before <= limit / 20 || count > MAX_SPLIT_KEYS * (limit / 2));
+  }
+
+  /**
    * Returns keys that divide the leases into parts of at most half the limit, or into as many as
    * one split allows.
    */

@@ -87,8 +87,7 @@ public final class ReplicaLeases {
     return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
   }
 
-  /** Returns the number of leases that the region owns. Thread-safe. */
-  public long count() {
+  long count() {
     return count.get();
   }
 

@@ -199,4 +199,13 @@ class SplitKeysTest {
     assertThat(history.isDue(1_001_000, 110, LIMITS)).isFalse();
     assertThat(history.isDue(1_010_000, 170, LIMITS)).isTrue();
   }
+
+  @Test
+  void aSplitByLeasesWaitsForTheEndOfABurstUpToALimit() {
+    assertThat(SplitKeys.isDueByLeases(10_000, 10_000, 10_000)).isFalse();
+    assertThat(SplitKeys.isDueByLeases(10_001, 9_501, 10_000)).isTrue();
+    assertThat(SplitKeys.isDueByLeases(10_001, 9_500, 10_000)).isFalse();
+    assertThat(SplitKeys.isDueByLeases(80_000, 70_000, 10_000)).isFalse();
+    assertThat(SplitKeys.isDueByLeases(80_001, 70_000, 10_000)).isTrue();
+  }
 }

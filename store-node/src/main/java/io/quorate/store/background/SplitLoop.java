@@ -79,7 +79,7 @@ public final class SplitLoop implements AutoCloseable {
   // Confined to the thread.
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private final Map<RegionId, Long> postponedAt = new HashMap<>();
-  private Set<RegionId> withManyLeases = Set.of();
+  private final Map<RegionId, Integer> leasesAt = new HashMap<>();
   private long loadCheckedAt;
 
   /** @param busyRegions receives the load of the led regions */
@@ -94,14 +94,13 @@ public final class SplitLoop implements AutoCloseable {
 
   public void start() {
     loadCheckedAt = System.nanoTime();
-    thread.task("flush before splits", this::flushBeforeSplitByLeases).every(config.sizeEvery());
     thread.task("check of the region sizes", this::checkSizes).every(config.sizeEvery());
     thread.task("check of the region loads", this::checkLoad).every(config.loadEvery());
   }
 
   private void checkSizes() {
     postponedAt.values().removeIf(at -> System.nanoTime() - at >= POSTPONE_NANOS);
-
+    leasesAt.keySet().removeIf(id -> engine.region(id).isEmpty());
     Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : engine.led()) {
       RegionDescriptor now = region.descriptor();
@@ -152,27 +151,15 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   /**
-   * A split stops its region until the store has flushed its memtables (decision 34). A burst of
-   * grants reaches the limit within seconds, so each replica flushes ahead while it still serves.
-   */
-  private void flushBeforeSplitByLeases() {
-    Set<RegionId> before = withManyLeases;
-    withManyLeases = ids(engine.regions().stream()
-        .filter(region -> region.storedLeases() > Protocol.MAX_LEASES_PER_REGION / 2)
-        .toList());
-    if (!before.containsAll(withManyLeases)) {
-      engine.database().sync();
-    }
-  }
-
-  /**
    * Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether
    * it did.
    */
   private boolean splitByLeases(RegionHost region, RegionEpoch epoch) {
     int count = region.leases().count();
     Bytes prefix = NamespaceKeys.prefix(NamespaceKeys.of(region.descriptor().range()));
-    return count > Protocol.MAX_LEASES_PER_REGION
+    Integer before = leasesAt.put(region.descriptor().id(), count);
+    return SplitKeys.isDueByLeases(
+            count, before == null ? 0 : before, Protocol.MAX_LEASES_PER_REGION)
         && await(region.leases().ids(), "leases of " + region.descriptor().id())
             .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION).stream()
                 .map(prefix::concat)
