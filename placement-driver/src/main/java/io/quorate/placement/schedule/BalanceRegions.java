@@ -42,17 +42,14 @@ public final class BalanceRegions implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int capacity = Math.min(
-        PLANNED_PER_ROUND,
-        scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT) - view.running(Operator.Kind.REGION));
-    if (capacity <= 0 || view.storeCount() < 2) {
+    if (view.storeCount() < 2) {
       return List.of();
     }
     Isolation isolation = new Isolation(view, scheduleConfig);
     double tolerance = tolerance(view, scheduleConfig);
     Imbalance imbalance = new Imbalance(schedulingPlan, scheduleConfig);
     int[] tried = new int[view.storeCount()];
-    while (schedulingPlan.planned().size() < capacity) {
+    while (schedulingPlan.planned().size() < PLANNED_PER_ROUND) {
       Integer[] order = byScore(schedulingPlan, scheduleConfig);
       if (!planOne(schedulingPlan, scheduleConfig, isolation, imbalance, tolerance, order, tried)) {
         break;
@@ -93,7 +90,9 @@ public final class BalanceRegions implements Scheduler {
                     order,
                     region,
                     peer)
-                instanceof SchedulingDecision.Planned planned) {
+                instanceof SchedulingDecision.Planned planned
+            && schedulingPlan.isBelowLimit(
+                planned.operator(), scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT))) {
           schedulingPlan.add(planned.operator());
           return true;
         }
@@ -105,11 +104,17 @@ public final class BalanceRegions implements Scheduler {
   private static double lowest(
       SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, Integer[] order) {
     for (int store : order) {
-      if (StoreFilterReason.ofTarget(schedulingPlan.store(store), scheduleConfig) == null) {
+      if (StoreFilterReason.ofTarget(schedulingPlan.store(store), scheduleConfig) == null
+          && isBelowLimit(schedulingPlan, scheduleConfig, store)) {
         return score(schedulingPlan.store(store), scheduleConfig);
       }
     }
     return Double.MAX_VALUE;
+  }
+
+  private static boolean isBelowLimit(SchedulingPlan plan, ScheduleConfig config, int store) {
+    return plan.isBelowLimit(
+        store, Operator.Kind.REGION, config.count(Setting.REGION_SCHEDULE_LIMIT));
   }
 
   @Override
@@ -148,18 +153,9 @@ public final class BalanceRegions implements Scheduler {
       RegionInfo region,
       Peer peer) {
     int source = schedulingPlan.view().indexOf(peer.store());
-    String busy = schedulingPlan.busy(region);
-    if (busy != null) {
-      return SchedulingDecision.nothing(busy);
-    }
-    if (source < 0
-        || schedulingPlan.leader(region) < 0
-        || !schedulingPlan.isWhole(region, scheduleConfig)) {
-      return SchedulingDecision.nothing("its replicas must be repaired first");
-    }
-    if (imbalance.servesReads(region, peer)) {
-      return SchedulingDecision.nothing(
-          "its leader serves many reads: only the hot region scheduler moves it");
+    String fixed = whyNotMovable(schedulingPlan, scheduleConfig, imbalance, region, peer);
+    if (fixed != null) {
+      return SchedulingDecision.nothing(fixed);
     }
     StoreFilterReason storeFilterReason =
         StoreFilterReason.ofSource(schedulingPlan.store(source), scheduleConfig);
@@ -172,12 +168,16 @@ public final class BalanceRegions implements Scheduler {
     double least = ClusterView.size(region) + tolerance;
     double weight = weight(schedulingPlan.store(source), scheduleConfig);
     double full = score(schedulingPlan.store(source), scheduleConfig);
+    boolean waits = false;
     for (int target : order) {
       double difference = full - score(schedulingPlan.store(target), scheduleConfig);
       // Use the greater weight: otherwise a later round could reverse the move.
       double needed = Math.max(
           least * Math.max(weight, weight(schedulingPlan.store(target), scheduleConfig)),
           imbalance.toleratedSize(region, source, target));
+      if (difference <= needed && waits) {
+        return SchedulingDecision.nothing("the emptier stores have reached region-schedule-limit");
+      }
       if (difference <= needed) {
         return target == source
             ? SchedulingDecision.nothing("no store is emptier than store " + peer.store())
@@ -188,12 +188,33 @@ public final class BalanceRegions implements Scheduler {
           && isolation.score(target, others) >= apart
           && isWorthMoving(schedulingPlan, scheduleConfig, region, source, target)
           && imbalance.isLoweredBy(region, source, target)) {
-        return planned(
-            schedulingPlan, region, peer, schedulingPlan.store(target).id(), difference);
+        if (isBelowLimit(schedulingPlan, scheduleConfig, target)) {
+          return planned(
+              schedulingPlan, region, peer, schedulingPlan.store(target).id(), difference);
+        }
+        waits = true;
       }
     }
     return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "
         + OperatorBuilder.whyNoTarget(schedulingPlan, scheduleConfig, isolation, others, region));
+  }
+
+  private static @Nullable String whyNotMovable(
+      SchedulingPlan plan, ScheduleConfig config, Imbalance imbalance, RegionInfo region, Peer peer) {
+    String busy = plan.busy(region);
+    if (busy != null) {
+      return busy;
+    }
+    int source = plan.view().indexOf(peer.store());
+    if (source < 0 || plan.leader(region) < 0 || !plan.isWhole(region, config)) {
+      return "its replicas must be repaired first";
+    }
+    if (imbalance.servesReads(region, peer)) {
+      return "its leader serves many reads: only the hot region scheduler moves it";
+    }
+    return isBelowLimit(plan, config, source)
+        ? null
+        : "store " + peer.store() + " has reached region-schedule-limit";
   }
 
   /**

@@ -300,15 +300,6 @@ public final class ClusterView {
     return round;
   }
 
-  /** Returns the number of running operators of this kind. */
-  int running(Operator.Kind kind) {
-    int count = 0;
-    for (Operator operator : busy.running().values()) {
-      count += operator.kind() == kind ? 1 : 0;
-    }
-    return count;
-  }
-
   static long size(RegionInfo region) {
     return Math.max(SIZE_MIN, region.approximateBytes());
   }

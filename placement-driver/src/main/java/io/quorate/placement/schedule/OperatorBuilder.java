@@ -100,8 +100,8 @@ final class OperatorBuilder {
   }
 
   /**
-   * Returns the best store for another replica: the farthest from the others, then the least
-   * loaded. -1 if no store is allowed.
+   * Returns the best store for a repair: the farthest from the others, then one that is below
+   * replica-schedule-limit, then the least loaded. -1 if no store is allowed.
    *
    * @param others indexes of the stores whose replicas stay
    * @param atLeast minimum distance from the others; exclusive if {@code strictly}
@@ -114,6 +114,7 @@ final class OperatorBuilder {
       RegionInfo region,
       double atLeast,
       boolean strictly) {
+    int limit = scheduleConfig.count(Setting.REPLICA_SCHEDULE_LIMIT);
     int best = -1;
     double bestScore = 0;
     double bestLoad = 0;
@@ -125,7 +126,9 @@ final class OperatorBuilder {
       if (score < atLeast || (strictly && score == atLeast)) {
         continue;
       }
-      double load = BalanceRegions.score(schedulingPlan.store(store), scheduleConfig);
+      double load = schedulingPlan.isBelowLimit(store, Operator.Kind.REPLICA, limit)
+          ? BalanceRegions.score(schedulingPlan.store(store), scheduleConfig)
+          : Double.POSITIVE_INFINITY;
       if (best < 0 || score > bestScore || (score == bestScore && load < bestLoad)) {
         best = store;
         bestScore = score;

@@ -33,12 +33,11 @@ public final class ReplicaChecker implements Scheduler {
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     Patrol patrol = new Patrol(schedulingPlan, scheduleConfig);
-    int capacity =
-        scheduleConfig.count(Setting.REPLICA_SCHEDULE_LIMIT) - view.running(Operator.Kind.REPLICA);
+    int limit = scheduleConfig.count(Setting.REPLICA_SCHEDULE_LIMIT);
     int[] suspects = patrol.suspects();
     int count = suspects.length;
     int from = count == 0 ? 0 : (int) (view.round() * 31 % count);
-    for (int i = 0; i < count && schedulingPlan.planned().size() < capacity; i++) {
+    for (int i = 0; i < count; i++) {
       RegionInfo region = view.region(suspects[from + i < count ? from + i : from + i - count]);
       if (patrol.isFine(region) || schedulingPlan.busy(region) != null) {
         continue;
@@ -46,7 +45,11 @@ public final class ReplicaChecker implements Scheduler {
       if (patrol.searches >= SEARCHES_PER_ROUND) {
         break;
       }
-      if (patrol.evaluate(region) instanceof SchedulingDecision.Planned planned) {
+      int leader = schedulingPlan.leader(region);
+      if (leader >= 0
+          && schedulingPlan.isBelowLimit(leader, Operator.Kind.REPLICA, limit)
+          && patrol.evaluate(region) instanceof SchedulingDecision.Planned planned
+          && schedulingPlan.isBelowLimit(planned.operator(), limit)) {
         schedulingPlan.add(planned.operator());
       }
     }

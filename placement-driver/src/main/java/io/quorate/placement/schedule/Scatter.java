@@ -14,6 +14,9 @@ import java.util.List;
 public final class Scatter implements Scheduler {
   public static final String NAME = "scatter-range-scheduler";
 
+  /** Maximum number of operators in one round. The next round continues. */
+  private static final int PLANNED_PER_ROUND = 2_048;
+
   private final List<KeyRange> ranges;
 
   /**
@@ -33,15 +36,15 @@ public final class Scatter implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int capacity =
-        scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT) - view.running(Operator.Kind.REGION);
+    int limit = scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT);
     for (KeyRange range : ranges) {
       Group group = new Group(schedulingPlan, scheduleConfig, range);
       for (RegionInfo region : group.regions) {
-        if (schedulingPlan.planned().size() >= capacity) {
+        if (schedulingPlan.planned().size() >= PLANNED_PER_ROUND) {
           return schedulingPlan.planned();
         }
-        if (group.evaluate(region) instanceof SchedulingDecision.Planned planned) {
+        if (group.evaluate(region) instanceof SchedulingDecision.Planned planned
+            && schedulingPlan.isBelowLimit(planned.operator(), limit)) {
           group.add(planned.operator());
         }
       }

@@ -34,7 +34,7 @@ final class SchedulingPlan {
   private final List<Operator> planned = new ArrayList<>();
   private final Set<RegionId> taken = new HashSet<>();
 
-  /** Running and planned operators by the index of each store that they change. Filled on use. */
+  /** Running and planned operators by the index of each store they count against. Filled on use. */
   private final Map<Operator.Kind, int[]> operators = new EnumMap<>(Operator.Kind.class);
 
   SchedulingPlan(ClusterView view) {
@@ -73,14 +73,14 @@ final class SchedulingPlan {
     influence(operator, operator.region(), /* admitted= */ false);
   }
 
-  /** Returns whether fewer operators of this kind than the limit change the store. */
+  /** Returns whether fewer operators of this kind than the limit count against the store. */
   boolean isBelowLimit(int store, Operator.Kind kind, int limit) {
     return operators(kind)[store] < limit;
   }
 
-  /** Returns whether each store that the operator changes is below the limit for its kind. */
+  /** Returns whether each store that the operator counts against is below the limit for its kind. */
   boolean isBelowLimit(Operator operator, int limit) {
-    return changedStores(operator).allMatch(store -> isBelowLimit(store, operator.kind(), limit));
+    return countedStores(operator).allMatch(store -> isBelowLimit(store, operator.kind(), limit));
   }
 
   private int[] operators(Operator.Kind kind) {
@@ -94,28 +94,43 @@ final class SchedulingPlan {
   }
 
   private void count(Operator operator, int[] counts) {
-    changedStores(operator).forEach(store -> counts[store]++);
+    countedStores(operator).forEach(store -> counts[store]++);
   }
 
-  private IntStream changedStores(Operator operator) {
+  /**
+   * Returns the stores against whose limit the operator counts. A repair
+   * counts where data are sent and received. If the store that loses the replica counted, the
+   * repairs of a lost store would share one limit in a cluster of any size.
+   */
+  private IntStream countedStores(Operator operator) {
+    Stream<StoreId> counted =
+        operator.kind() == Operator.Kind.REPLICA
+            ? Stream.concat(leaderStore(operator), receivers(operator))
+            : operator.steps().stream().flatMap(step -> changedStores(operator, step));
+    return counted.mapToInt(view::indexOf).filter(store -> store >= 0).distinct();
+  }
+
+  private static Stream<StoreId> leaderStore(Operator operator) {
+    return operator.region().leader().map(Peer::store).stream();
+  }
+
+  private static Stream<StoreId> receivers(Operator operator) {
     return operator.steps().stream()
-        .flatMap(step -> {
-          if (step instanceof Step.TransferLeader transfer) {
-            return Stream.of(transfer.from(), transfer.to());
-          } else if (step instanceof Step.AddLearner add) {
-            return Stream.of(add.store());
-          } else if (step instanceof Step.Remove remove) {
-            return Stream.of(remove.peer().store());
-          } else if (step instanceof Step.Merge merge) {
-            return merge.right().peers().stream().map(Peer::store);
-          }
-          return step instanceof Step.Split
-              ? operator.region().leader().map(Peer::store).stream()
-              : Stream.empty();
-        })
-        .mapToInt(view::indexOf)
-        .filter(store -> store >= 0)
-        .distinct();
+        .flatMap(step ->
+            step instanceof Step.AddLearner add ? Stream.of(add.store()) : Stream.empty());
+  }
+
+  private static Stream<StoreId> changedStores(Operator operator, Step step) {
+    if (step instanceof Step.TransferLeader transfer) {
+      return Stream.of(transfer.from(), transfer.to());
+    } else if (step instanceof Step.AddLearner add) {
+      return Stream.of(add.store());
+    } else if (step instanceof Step.Remove remove) {
+      return Stream.of(remove.peer().store());
+    } else if (step instanceof Step.Merge merge) {
+      return merge.right().peers().stream().map(Peer::store);
+    }
+    return step instanceof Step.Split ? leaderStore(operator) : Stream.empty();
   }
 
   /** Returns why the region must not be changed now; null if it may be. */

@@ -44,14 +44,14 @@ public enum Setting {
       "2048",
       0,
       100_000,
-      "Maximum number of concurrent replica moves for balance."),
+      "Maximum number of concurrent replica moves for balance from and to one store."),
   REPLICA_SCHEDULE_LIMIT(
       "replica-schedule-limit",
       Kind.COUNT,
       "64",
       0,
       100_000,
-      "Maximum number of concurrent replica repairs."),
+      "Maximum number of concurrent replica repairs that one store sends or receives."),
   MERGE_SCHEDULE_LIMIT(
       "merge-schedule-limit",
       Kind.COUNT,

@@ -7,12 +7,14 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegionLoad;
 import io.quorate.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,7 @@ class GrowthSimulation {
   private final SimPlacementCluster cluster = new SimPlacementCluster();
   private ScheduleConfig config = ScheduleConfig.defaults().with(Setting.ENABLE_MERGE, "false");
   private Random random = new Random(0);
+  private int stores = STORES;
 
   /** Bytes per second that clients want to write to each of the first regions. */
   private final double[] wanted = new double[REGIONS];
@@ -124,14 +127,71 @@ class GrowthSimulation {
     assertThat(moves).as("2,500 for the new stores, 300 from the full ones").isLessThan(3_400);
   }
 
+  @Seeds(1)
+  void repairsGetFasterWithTheNumberOfStores(long seed) {
+    double few = new GrowthSimulation().repairsPerStep(seed, 20);
+    double many = repairsPerStep(seed, STORES);
+    System.out.printf("repairs per step: %.0f with 20 stores, %.0f with 100%n", few, many);
+    assertThat(many / few).as("five times the stores").isGreaterThan(3.5);
+  }
+
+  @Seeds(1)
+  void growthGetsFasterWithTheNumberOfStores(long seed) {
+    double few = new GrowthSimulation().movesPerStep(seed, 20);
+    double many = movesPerStep(seed, STORES);
+    System.out.printf("moves per step: %.0f with 20 stores, %.0f with 100%n", few, many);
+    assertThat(many / few).as("five times the stores").isGreaterThan(3.5);
+  }
+
+  /** Loses one store. All others send and receive its replicas. */
+  private double repairsPerStep(long seed, int size) {
+    stores = size;
+    config = config
+        .with(Setting.REPLICA_SCHEDULE_LIMIT, "1")
+        .with(Setting.REGION_SCHEDULE_LIMIT, "0");
+    create(seed, size, 0, store -> Map.of());
+    cluster.change(1, StoreDescriptor.State.UP, StoreDescriptor.State.DOWN);
+    cluster.elect();
+    double rate = movesPerStep(Operator.Kind.REPLICA, 1);
+    for (int steps = 0; cluster.view().store(0).tally().replicas() > 0; steps++) {
+      assertThat(steps).as("steps until all are repaired").isLessThan(120);
+      step();
+    }
+    return rate;
+  }
+
+  /** A fifth of the stores are new. */
+  private double movesPerStep(long seed, int size) {
+    stores = size;
+    config = config.with(Setting.REGION_SCHEDULE_LIMIT, "4");
+    create(seed, size * 4 / 5, 0, store -> Map.of());
+    return movesPerStep(Operator.Kind.REGION, 4);
+  }
+
+  /** Returns the rate of the first steps, and checks that no store receives too many. */
+  private double movesPerStep(Operator.Kind kind, int limit) {
+    int steps = 5;
+    for (int i = 0; i < steps; i++) {
+      step();
+      Map<StoreId, Integer> received = new HashMap<>();
+      for (Operator operator : running.values()) {
+        if (operator.kind() == kind && operator.steps().get(0) instanceof Step.AddLearner add) {
+          received.merge(add.store(), 1, Integer::sum);
+        }
+      }
+      assertThat(received.values()).allMatch(count -> count <= limit);
+    }
+    return (double) moves / steps;
+  }
+
   /** Creates regions of 10 to 90 MiB on the first stores, with rates within a half of the mean. */
   private void create(
       long seed, int used, double meanRate, IntFunction<Map<String, String>> labels) {
     random = new Random(seed);
-    for (int store = 1; store <= STORES; store++) {
+    for (int store = 1; store <= stores; store++) {
       cluster.store(store, labels.apply(store));
     }
-    for (int i = 0; i < REGIONS; i++) {
+    for (int i = 0; i < stores * REGIONS / STORES; i++) {
       List<Peer> peers = new ArrayList<>();
       // These distances keep the replicas in different zones.
       int store = i;
@@ -211,13 +271,13 @@ class GrowthSimulation {
   }
 
   private void report() {
-    double[] demands = new double[STORES + 1];
+    double[] demands = new double[stores + 1];
     for (RegionInfo region : cluster.regions()) {
       double demand = demand(region);
       region.descriptor().peers().forEach(peer -> demands[(int) peer.store().value()] += demand);
     }
-    double[] chance = new double[STORES + 1];
-    for (int store = 1; store <= STORES; store++) {
+    double[] chance = new double[stores + 1];
+    for (int store = 1; store <= stores; store++) {
       chance[store] = 0.85 + 0.3 * random.nextDouble();
       cluster.saturation(store, new Saturation(demands[store] > CAPACITY ? 0.9 : 0, 0, 1));
       cluster.quota(store, STORE_LIMIT, STORE_LIMIT);
