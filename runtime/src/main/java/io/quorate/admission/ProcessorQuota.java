@@ -8,11 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.OptionalLong;
 
 /**
- * Reads the processor quota of this process's control group, and how long Linux has stopped the
- * process because of it. Thread-safe.
+ * Reads the processor quota of this process's control group, and how often it was used up. Thread-safe.
  *
  * @param root of the file system
  * @hidden
@@ -37,7 +35,8 @@ public record ProcessorQuota(Path root) {
     }
   }
 
-  private static OptionalDouble processors(Path group) throws IOException {
+  /** Returns the two values in microseconds; none if the group has no such files. */
+  private static List<String> quotaAndPeriod(Path group) throws IOException {
     List<String> quotaAndPeriod = new ArrayList<>();
     for (String name : List.of("cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us")) {
       if (Files.exists(group.resolve(name))) {
@@ -45,6 +44,11 @@ public record ProcessorQuota(Path root) {
             List.of(Files.readString(group.resolve(name)).trim().split(" ", -1)));
       }
     }
+    return quotaAndPeriod;
+  }
+
+  private static OptionalDouble processors(Path group) throws IOException {
+    List<String> quotaAndPeriod = quotaAndPeriod(group);
     // No quota is written as "max" or as -1.
     return quotaAndPeriod.size() == 2 && quotaAndPeriod.get(0).matches("[1-9][0-9]*")
         ? OptionalDouble.of(
@@ -52,22 +56,37 @@ public record ProcessorQuota(Path root) {
         : OptionalDouble.empty();
   }
 
-  /** Returns the total time in nanoseconds; empty if the system does not say. */
-  public OptionalLong throttledNanos() {
+  /**
+   * The periods in which a group has used up its quota.
+   *
+   * @param periods their number so far
+   * @param periodSeconds the present length of one
+   */
+  public record Throttling(long periods, double periodSeconds) {
+    /** Returns the length of the periods that were added since the earlier value. */
+    public double secondsSince(Throttling earlier) {
+      return Math.max(0, periods - earlier.periods) * periodSeconds;
+    }
+  }
+
+  /** Returns nothing if the system does not say. */
+  public Optional<Throttling> throttling() {
     try {
       Optional<Path> file = statistics();
       if (file.isEmpty()) {
-        return OptionalLong.empty();
+        return Optional.empty();
       }
+      List<String> quotaAndPeriod = quotaAndPeriod(file.get().resolveSibling(""));
       for (String line : Files.readAllLines(file.get())) {
         String[] words = line.split(" ", -1);
-        if (words.length == 2 && words[0].matches("throttled_(time|usec)")) {
-          return OptionalLong.of(Long.parseLong(words[1]) * (words[0].endsWith("usec") ? 1000 : 1));
+        if (words.length == 2 && words[0].equals("nr_throttled") && quotaAndPeriod.size() == 2) {
+          return Optional.of(
+              new Throttling(Long.parseLong(words[1]), Long.parseLong(quotaAndPeriod.get(1)) / 1e6));
         }
       }
-      return OptionalLong.empty();
+      return Optional.empty();
     } catch (IOException | NumberFormatException e) {
-      return OptionalLong.empty();
+      return Optional.empty();
     }
   }
 

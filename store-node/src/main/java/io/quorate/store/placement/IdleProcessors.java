@@ -25,10 +25,19 @@ public final class IdleProcessors {
   private long measuredNanos = System.nanoTime();
 
   private volatile boolean busy;
+  private volatile boolean throttled;
 
   /** Returns whether the last measurement found a shortage of processor time. Never blocks. */
   public boolean isBusy() {
-    return busy;
+    return busy || throttled;
+  }
+
+  /**
+   * Sets the share of the recent periods in which the quota was used up. The JVM's own measurement
+   * knows only the control group in which the process started.
+   */
+  void setQuotaUsed(double share) {
+    throttled = share >= BUSY_LOAD;
   }
 
   /** Idle processors; empty until the first measurement, and where the system does not say. */

@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.admission.ProcessorQuota;
 import io.quorate.proto.StoreStats;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,15 +22,21 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
 
   private final MeterRegistry metrics;
   private final IdleProcessors processors;
-  private final ProcessorQuota quota = new ProcessorQuota(Path.of("/"));
+  private final ProcessorQuota quota;
   private final WaitShare disk = new WaitShare();
   private final WaitShare processor = new WaitShare();
 
   private long measuredNanos = System.nanoTime();
   private double delaySeconds;
-  private OptionalLong throttledNanos = quota.throttledNanos();
+  private Optional<ProcessorQuota.Throttling> throttling;
 
   public SaturationReport(MeterRegistry metrics, IdleProcessors processors) {
+    this(metrics, processors, new ProcessorQuota(Path.of("/")));
+  }
+
+  SaturationReport(MeterRegistry metrics, IdleProcessors processors, ProcessorQuota quota) {
+    this.quota = quota;
+    this.throttling = quota.throttling();
     this.metrics = metrics;
     this.processors = processors;
   }
@@ -42,9 +48,14 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
     if (seconds >= MIN_SECONDS) {
       measuredNanos = now;
       measureDisk(seconds);
-      measureProcessor(seconds);
+      measureProcessor(seconds, processors.measure());
     }
-    stats.setDiskWait(disk.toWire()).setProcessorWait(processor.toWire());
+    stats.setDiskWait(disk.toWire()).setProcessorWait(processorWait());
+  }
+
+  /** Returns thousandths plus 1; 0 before the first measurement. */
+  int processorWait() {
+    return processor.toWire();
   }
 
   private void measureDisk(double seconds) {
@@ -56,16 +67,20 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
     }
   }
 
-  private void measureProcessor(double seconds) {
-    OptionalLong before = throttledNanos;
-    throttledNanos = quota.throttledNanos();
-    double throttled = before.isPresent() && throttledNanos.isPresent()
-        ? (throttledNanos.getAsLong() - before.getAsLong()) / 1e9
+  /** @param idle processors of the machine */
+  void measureProcessor(double seconds, OptionalDouble idle) {
+    Optional<ProcessorQuota.Throttling> before = throttling;
+    throttling = quota.throttling();
+    // The time for which Linux stops the process would not do: short bursts cause much of it,
+    // although most of the quota is unused.
+    double quotaUsed = before.isPresent() && throttling.isPresent()
+        ? throttling.get().secondsSince(before.get()) / seconds
         : 0;
-    OptionalDouble idle = processors.measure();
+    processors.setQuotaUsed(quotaUsed);
     if (idle.isPresent()) {
-      double used = 1 - idle.getAsDouble() / Runtime.getRuntime().availableProcessors();
-      processor.add(Math.max(throttled, seconds * (used - WAITS_FROM) / (1 - WAITS_FROM)), seconds);
+      double used = Math.max(
+          quotaUsed, 1 - idle.getAsDouble() / Runtime.getRuntime().availableProcessors());
+      processor.add(seconds * (used - WAITS_FROM) / (1 - WAITS_FROM), seconds);
     }
   }
 }

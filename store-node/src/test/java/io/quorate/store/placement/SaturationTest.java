@@ -2,10 +2,12 @@ package io.quorate.store.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.admission.ProcessorQuota;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,21 +21,57 @@ class SaturationTest {
   }
 
   @Test
-  void theThrottledTimeIsReadFromBothVersionsOfControlGroups() throws IOException {
+  void theThrottledPeriodsAreReadFromBothVersionsOfControlGroups() throws IOException {
     ProcessorQuota quota = new ProcessorQuota(root);
-    assertThat(quota.throttledNanos()).isEmpty();
+    assertThat(quota.throttling()).isEmpty();
 
     write("proc/self/cgroup", "0::/pod/store\n");
-    write("sys/fs/cgroup/cpu.stat", "usage_usec 9\nthrottled_usec 3\n");
-    assertThat(quota.throttledNanos())
+    write("sys/fs/cgroup/cpu.stat", "usage_usec 9\nnr_throttled 3\n");
+    assertThat(quota.throttling()).as("the period is unknown").isEmpty();
+    write("sys/fs/cgroup/cpu.max", "50000 100000\n");
+    assertThat(quota.throttling())
         .as("a container sees its group at the top")
-        .hasValue(3_000);
-    write("sys/fs/cgroup/pod/store/cpu.stat", "nr_throttled 1\nthrottled_usec 5\n");
-    assertThat(quota.throttledNanos()).hasValue(5_000);
+        .hasValue(new ProcessorQuota.Throttling(3, 0.1));
+    write("sys/fs/cgroup/pod/store/cpu.stat", "nr_throttled 5\nthrottled_usec 9\n");
+    write("sys/fs/cgroup/pod/store/cpu.max", "max 500000\n");
+    assertThat(quota.throttling()).hasValue(new ProcessorQuota.Throttling(5, 0.5));
 
     write("proc/self/cgroup", "0::/\n3:cpuset:/other\n1:cpu,cpuacct:/store\n");
-    write("sys/fs/cgroup/cpu/store/cpu.stat", "nr_throttled 1\nthrottled_time 7\n");
-    assertThat(quota.throttledNanos()).hasValue(7);
+    write("sys/fs/cgroup/cpu/store/cpu.stat", "nr_throttled 7\nthrottled_time 9\n");
+    write("sys/fs/cgroup/cpu/store/cpu.cfs_quota_us", "1000\n");
+    write("sys/fs/cgroup/cpu/store/cpu.cfs_period_us", "20000\n");
+    assertThat(quota.throttling()).hasValue(new ProcessorQuota.Throttling(7, 0.02));
+  }
+
+  @Test
+  void aStoreThatUsesUpItsQuotaIsBusyAndSaturated() throws IOException {
+    IdleProcessors processors = new IdleProcessors();
+    SaturationReport report = underQuota(processors);
+    throttle(report, 95);
+    assertThat(processors.isBusy()).isTrue();
+    assertThat(report.processorWait()).isBetween(740, 760);
+  }
+
+  @Test
+  void burstsThatUseUpHalfOfThePeriodsAreNoSaturation() throws IOException {
+    IdleProcessors processors = new IdleProcessors();
+    SaturationReport report = underQuota(processors);
+    throttle(report, 50);
+    assertThat(processors.isBusy()).isFalse();
+    assertThat(report.processorWait()).isEqualTo(1);
+  }
+
+  private SaturationReport underQuota(IdleProcessors processors) throws IOException {
+    write("proc/self/cgroup", "0::/\n");
+    write("sys/fs/cgroup/cpu.max", "1000 20000\n");
+    write("sys/fs/cgroup/cpu.stat", "nr_throttled 0\n");
+    return new SaturationReport(new SimpleMeterRegistry(), processors, new ProcessorQuota(root));
+  }
+
+  /** Lets a hundred periods pass on an idle machine. */
+  private void throttle(SaturationReport report, int periods) throws IOException {
+    write("sys/fs/cgroup/cpu.stat", "nr_throttled " + periods + "\nthrottled_usec 1900000\n");
+    report.measureProcessor(2, OptionalDouble.of(Runtime.getRuntime().availableProcessors()));
   }
 
   @Test
