@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * So a message must carry as many requests as the client has in flight to all stores, or wait for
  * the responses of its own store. A client of one store delays nothing: its messages stay large,
  * and it would be idle while the store works.
+ *
+ * <p>The more stores share a client's puts, the fewer arrive for one of them in a fixed time. So
+ * puts may wait longer for a store that responds slowly anyway.
  */
 final class SendPolicy {
   /** With fewer requests of a kind, waiting or in flight, none is delayed. */
@@ -23,17 +26,26 @@ final class SendPolicy {
    */
   static final int DELAYED_PER_REQUEST = 8;
 
+  /** Time for which a put may wait although the store responds fast. */
+  static final long SHORT_PUT_DELAY_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** Beyond that, a put waits for at most this part of the store's response time. */
+  private static final int RESPONSE_TIME_PER_DELAY = 8;
+
+  /** Number of slow responses over which the response time rises. A fast one lowers it at once. */
+  private static final int RESPONSES_TO_RISE = 32;
+
   /** The requests of one kind. */
   private static final class Lane {
     final AtomicInteger inFlightOfClient;
-    final long maxDelayNanos;
+    long maxDelayNanos;
     int waiting;
     int inFlight;
     long waitingSinceNanos;
 
-    Lane(AtomicInteger inFlightOfClient, Duration maxDelay) {
+    Lane(AtomicInteger inFlightOfClient, long maxDelayNanos) {
       this.inFlightOfClient = inFlightOfClient;
-      this.maxDelayNanos = maxDelay.toNanos();
+      this.maxDelayNanos = maxDelayNanos;
     }
 
     void addInFlight(int requests) {
@@ -65,12 +77,13 @@ final class SendPolicy {
   private long waitingBytes;
   private int waiting;
   private boolean busy;
+  private long putResponseNanos;
 
   SendPolicy(StoreLimits limits, ClientLoad client) {
     this.limits = limits;
-    this.gets = new Lane(client.inFlight(RequestKind.GET), limits.maxGetDelay());
-    this.puts = new Lane(client.inFlight(RequestKind.PUT), limits.maxPutDelay());
-    this.others = new Lane(client.inFlight(RequestKind.OTHER), Duration.ZERO);
+    this.gets = new Lane(client.inFlight(RequestKind.GET), limits.maxGetDelay().toNanos());
+    this.puts = new Lane(client.inFlight(RequestKind.PUT), putDelayNanos());
+    this.others = new Lane(client.inFlight(RequestKind.OTHER), 0);
   }
 
   private Lane lane(RequestKind kind) {
@@ -84,6 +97,21 @@ final class SendPolicy {
   /** Records whether the store is short of processor time, as its last message reported. */
   void storeIsBusy(boolean reported) {
     busy = reported;
+  }
+
+  /** Called with the time from the start of a request's wait to its response. */
+  void responded(RequestKind kind, long nanos) {
+    if (kind == RequestKind.PUT) {
+      putResponseNanos =
+          Math.min(nanos, putResponseNanos + (nanos - putResponseNanos) / RESPONSES_TO_RISE);
+      puts.maxDelayNanos = putDelayNanos();
+    }
+  }
+
+  private long putDelayNanos() {
+    return Math.min(
+        limits.maxPutDelay().toNanos(),
+        Math.max(SHORT_PUT_DELAY_NANOS, putResponseNanos / RESPONSE_TIME_PER_DELAY));
   }
 
   /** Called when a request begins to wait. */

@@ -348,6 +348,7 @@ public final class StoreConnection implements AutoCloseable {
         if (responses.get(i).getRegionError().hasServerBusy()) {
           windows.refused(call);
         }
+        sendPolicy.responded(call.kind, now - call.sinceNanos);
         release(call, now);
       }
     }

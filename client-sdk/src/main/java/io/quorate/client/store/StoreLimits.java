@@ -14,7 +14,8 @@ import java.time.Duration;
  * @param reconnectPause delay before the next attempt to connect after a failure
  * @param maxGetDelay maximum time for which a read of one key waits to share a message to a busy
  *     store; 0 disables it
- * @param maxPutDelay the same for a put
+ * @param maxPutDelay the same for a put. It waits longer than 10 ms only up to an eighth of the
+ *     time in which the store has lately responded to puts
  */
 @Api
 public record StoreLimits(
@@ -27,7 +28,7 @@ public record StoreLimits(
     Duration maxPutDelay) {
   private static final int IN_FLIGHT_MAX = 1 << 20;
   private static final Duration GET_DELAY = Duration.ofMillis(2);
-  private static final Duration PUT_DELAY = Duration.ofMillis(10);
+  private static final Duration PUT_DELAY = Duration.ofMillis(100);
 
   public StoreLimits {
     if (maxInFlight < 1 || maxInFlight > IN_FLIGHT_MAX) {
@@ -61,7 +62,7 @@ public record StoreLimits(
 
   /**
    * Returns the defaults: 8,192 requests in flight, batches of 512 requests or 1 MiB, 1 s to
-   * connect, 20 ms between attempts, delays of at most 2 ms for gets and 10 ms for puts.
+   * connect, 20 ms between attempts, delays of at most 2 ms for gets and 100 ms for puts.
    */
   public static StoreLimits defaults() {
     return new StoreLimits(8192, 512, 1 << 20, Duration.ofSeconds(1), Duration.ofMillis(20));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SendPolicyTest {
   private static final StoreLimits LIMITS = StoreLimits.defaults();
   private static final long GET_DELAY = LIMITS.maxGetDelay().toNanos();
-  private static final long PUT_DELAY = LIMITS.maxPutDelay().toNanos();
+  private static final long PUT_DELAY = SendPolicy.SHORT_PUT_DELAY_NANOS;
 
   private final ClientLoad client = new ClientLoad();
   private final SendPolicy policy = busyStore(LIMITS);
@@ -84,10 +84,32 @@ class SendPolicyTest {
     assertThat(policy.delayNanos(PUT_DELAY + 5)).isZero();
   }
 
+  private static void respond(SendPolicy to, int puts, long millis) {
+    for (int i = 0; i < puts; i++) {
+      to.responded(PUT, Duration.ofMillis(millis).toNanos());
+    }
+  }
+
+  @Test
+  void putsWaitLongerOnlyWhileAllResponsesAreSlow() {
+    send(policy, PUT, 20);
+    queue(PUT, 1);
+    respond(policy, 1, 2_000);
+    assertThat(policy.delayNanos(0)).as("one slow response").isEqualTo(PUT_DELAY);
+    respond(policy, 300, 400);
+    assertThat(Duration.ofNanos(policy.delayNanos(0)))
+        .isBetween(Duration.ofMillis(49), Duration.ofMillis(50));
+    respond(policy, 300, 5_000);
+    assertThat(policy.delayNanos(0)).isEqualTo(LIMITS.maxPutDelay().toNanos());
+    respond(policy, 1, 20);
+    assertThat(policy.delayNanos(0)).as("one fast response").isEqualTo(PUT_DELAY);
+  }
+
   @Test
   void aLimitOfZeroDisablesDelays() {
     SendPolicy prompt = busyStore(LIMITS.withDelays(Duration.ZERO, Duration.ZERO));
     send(prompt, PUT, 20);
+    respond(prompt, 300, 400);
     prompt.queued(PUT, 1, 0);
     assertThat(prompt.delayNanos(0)).isZero();
   }
