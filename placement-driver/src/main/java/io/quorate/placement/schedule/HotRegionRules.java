@@ -26,6 +26,12 @@ final class HotRegionRules {
   /** Share of a saturated store's load above which a region may be split. */
   private static final double SPLIT_SHARE = 0.2;
 
+  /**
+   * Share of a store's writes above which a written region may be split to divide its leader's
+   * work. Followers do most of that work too, and each further region makes the batches smaller.
+   */
+  private static final double LEADER_SPLIT_SHARE = 1.0 / 3;
+
   /** Share of a saturated store's load below which a region is not worth a move. */
   private static final double MOVE_SHARE = 0.01;
 
@@ -258,7 +264,8 @@ final class HotRegionRules {
         return true;
       }
     }
-    if (leaderShare(region, from) <= SPLIT_SHARE) {
+    if (leaderShare(region, from) <= SPLIT_SHARE
+        || (!isMostlyRead(region) && writeShare(region, from) <= LEADER_SPLIT_SHARE)) {
       return false;
     }
     IntPredicate relieves = to -> relievesProcessor(from, to)
