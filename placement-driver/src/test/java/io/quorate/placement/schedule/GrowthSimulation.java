@@ -143,16 +143,16 @@ class GrowthSimulation {
     assertThat(many / few).as("five times the stores").isGreaterThan(3.5);
   }
 
-  /** Loses one store. All others send and receive its replicas. */
+  /** Loses one store. The leaders of its regions send the new replicas. */
   private double repairsPerStep(long seed, int size) {
     stores = size;
     config = config
-        .with(Setting.REPLICA_SCHEDULE_LIMIT, "1")
+        .with(Setting.REPLICA_SCHEDULE_LIMIT, "2")
         .with(Setting.REGION_SCHEDULE_LIMIT, "0");
     create(seed, size, 0, store -> Map.of());
     cluster.change(1, StoreDescriptor.State.UP, StoreDescriptor.State.DOWN);
     cluster.elect();
-    double rate = movesPerStep(Operator.Kind.REPLICA, 1);
+    double rate = movesPerStep(Operator.Kind.REPLICA, 2);
     for (int steps = 0; cluster.view().store(0).tally().replicas() > 0; steps++) {
       assertThat(steps).as("steps until all are repaired").isLessThan(120);
       step();
