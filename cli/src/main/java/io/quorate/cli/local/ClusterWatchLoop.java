@@ -36,7 +36,7 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
 
   /**
    * Starts the processes. A new store starts when the new store before it has joined, so that PD
-   * gives each the number in its name.
+   * gives each the number in its name. Returns when the last one has joined.
    */
   void startInOrder(List<String> names, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -55,6 +55,8 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
       awaitJoined(before, atOnce, Duration.ofNanos(deadline - System.nanoTime()));
       cluster.start(layout, name, java);
     }
+    // A cluster that has stores already would serve without the last one.
+    awaitJoined(ordered, atOnce, Duration.ofNanos(deadline - System.nanoTime()));
   }
 
   /**
