@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * Reads the processor quota of this process's control group, and how often it was used up. Thread-safe.
+ * Reads the processor quota of this process's control group, and how often it was used up.
+ * Thread-safe.
  *
  * @param root of the file system
  * @hidden
@@ -80,8 +81,8 @@ public record ProcessorQuota(Path root) {
       for (String line : Files.readAllLines(file.get())) {
         String[] words = line.split(" ", -1);
         if (words.length == 2 && words[0].equals("nr_throttled") && quotaAndPeriod.size() == 2) {
-          return Optional.of(
-              new Throttling(Long.parseLong(words[1]), Long.parseLong(quotaAndPeriod.get(1)) / 1e6));
+          return Optional.of(new Throttling(
+              Long.parseLong(words[1]), Long.parseLong(quotaAndPeriod.get(1)) / 1e6));
         }
       }
       return Optional.empty();

@@ -200,7 +200,11 @@ public final class BalanceRegions implements Scheduler {
   }
 
   private static @Nullable String whyNotMovable(
-      SchedulingPlan plan, ScheduleConfig config, Imbalance imbalance, RegionInfo region, Peer peer) {
+      SchedulingPlan plan,
+      ScheduleConfig config,
+      Imbalance imbalance,
+      RegionInfo region,
+      Peer peer) {
     String busy = plan.busy(region);
     if (busy != null) {
       return busy;

@@ -78,7 +78,9 @@ final class SchedulingPlan {
     return operators(kind)[store] < limit;
   }
 
-  /** Returns whether each store that the operator counts against is below the limit for its kind. */
+  /**
+   * Returns whether each store that the operator counts against is below the limit for its kind.
+   */
   boolean isBelowLimit(Operator operator, int limit) {
     return countedStores(operator).allMatch(store -> isBelowLimit(store, operator.kind(), limit));
   }
@@ -98,15 +100,14 @@ final class SchedulingPlan {
   }
 
   /**
-   * Returns the stores against whose limit the operator counts. A repair
-   * counts where data are sent and received. If the store that loses the replica counted, the
-   * repairs of a lost store would share one limit in a cluster of any size.
+   * Returns the stores against whose limit the operator counts. A repair counts where data are sent
+   * and received. If the store that loses the replica counted, the repairs of a lost store would
+   * share one limit in a cluster of any size.
    */
   private IntStream countedStores(Operator operator) {
-    Stream<StoreId> counted =
-        operator.kind() == Operator.Kind.REPLICA
-            ? Stream.concat(leaderStore(operator), receivers(operator))
-            : operator.steps().stream().flatMap(step -> changedStores(operator, step));
+    Stream<StoreId> counted = operator.kind() == Operator.Kind.REPLICA
+        ? Stream.concat(leaderStore(operator), receivers(operator))
+        : operator.steps().stream().flatMap(step -> changedStores(operator, step));
     return counted.mapToInt(view::indexOf).filter(store -> store >= 0).distinct();
   }
 
@@ -116,8 +117,8 @@ final class SchedulingPlan {
 
   private static Stream<StoreId> receivers(Operator operator) {
     return operator.steps().stream()
-        .flatMap(step ->
-            step instanceof Step.AddLearner add ? Stream.of(add.store()) : Stream.empty());
+        .flatMap(
+            step -> step instanceof Step.AddLearner add ? Stream.of(add.store()) : Stream.empty());
   }
 
   private static Stream<StoreId> changedStores(Operator operator, Step step) {

@@ -146,9 +146,8 @@ class GrowthSimulation {
   /** Loses one store. The leaders of its regions send the new replicas. */
   private double repairsPerStep(long seed, int size) {
     stores = size;
-    config = config
-        .with(Setting.REPLICA_SCHEDULE_LIMIT, "2")
-        .with(Setting.REGION_SCHEDULE_LIMIT, "0");
+    config =
+        config.with(Setting.REPLICA_SCHEDULE_LIMIT, "2").with(Setting.REGION_SCHEDULE_LIMIT, "0");
     create(seed, size, 0, store -> Map.of());
     cluster.change(1, StoreDescriptor.State.UP, StoreDescriptor.State.DOWN);
     cluster.elect();

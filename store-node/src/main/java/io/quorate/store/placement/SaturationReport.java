@@ -78,8 +78,8 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
         : 0;
     processors.setQuotaUsed(quotaUsed);
     if (idle.isPresent()) {
-      double used = Math.max(
-          quotaUsed, 1 - idle.getAsDouble() / Runtime.getRuntime().availableProcessors());
+      double used =
+          Math.max(quotaUsed, 1 - idle.getAsDouble() / Runtime.getRuntime().availableProcessors());
       processor.add(seconds * (used - WAITS_FROM) / (1 - WAITS_FROM), seconds);
     }
   }
