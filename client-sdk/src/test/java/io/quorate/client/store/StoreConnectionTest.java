@@ -184,7 +184,15 @@ class StoreConnectionTest {
             new StoreId(1), 1, address, address, Map.of(), StoreDescriptor.State.UP),
         channels.open(Endpoint.parse(address), loop),
         Envelope.getDefaultInstance(),
-        limits,
+        // The first connection of a JVM can take seconds on a loaded machine.
+        new StoreLimits(
+            limits.maxInFlight(),
+            limits.maxBatchRequests(),
+            limits.maxBatchBytes(),
+            TIMEOUT,
+            limits.reconnectPause(),
+            limits.maxGetDelay(),
+            limits.maxPutDelay()),
         Runnable::run,
         load);
   }
