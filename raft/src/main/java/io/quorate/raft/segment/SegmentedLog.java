@@ -86,6 +86,8 @@ public final class SegmentedLog implements AutoCloseable {
   /** Segments up to this number must be released. */
   private volatile int retired;
 
+  private volatile int kept;
+
   private SegmentedLog(
       Path directory,
       Config config,
@@ -243,6 +245,14 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
+   * Raises the number of segments above which the oldest must be released. A number below the
+   * configured one restores that.
+   */
+  public void setKeptSegments(int count) {
+    kept = count;
+  }
+
+  /**
    * Appends the batches as one block. They are durable when the method returns. After an exception
    * nothing more may be written.
    */
@@ -374,7 +384,7 @@ public final class SegmentedLog implements AutoCloseable {
   /** Returns whether the oldest segment must be released. */
   public boolean isFull() {
     // The last block must stay: a start looks for it.
-    return segments.size() > config.segments()
+    return segments.size() > Math.max(config.segments(), kept)
         || (hasRetiredSegments() && oldestSegment() < SegmentPosition.segment(last));
   }
 

@@ -28,6 +28,9 @@ final class SegmentStore implements AutoCloseable {
   /** Above this number of segments each write is delayed, so that the cleaner catches up. */
   static final int SEGMENTS_MAX = 16;
 
+  /** Most segments that are kept while the disk is saturated. */
+  static final int SEGMENTS_IF_SATURATED = 12;
+
   private static final int SEGMENT_MIN = 64 << 10;
   private static final int SEGMENT_MAX = 32 << 20;
 
@@ -43,7 +46,7 @@ final class SegmentStore implements AutoCloseable {
       SegmentedLog log,
       SyncedSequenceFile syncMarker,
       SegmentInventory inventory,
-      RaftDatabaseConfig config,
+      int keptIfSaturated,
       String name,
       Consumer<String> onFailure) {
     this.log = log;
@@ -53,11 +56,13 @@ final class SegmentStore implements AutoCloseable {
     this.cleaner = new SegmentCleaner(database, log, inventory, name);
     this.appends = new GroupCommitLoop<>(
         "raft-log-appender-" + name,
-        config,
+        database.config(),
         database.operations(),
         SegmentBatch::length,
         batches -> {
-          log.setPreallocating(!database.isDiskSaturated());
+          boolean saturated = database.isDiskSaturated();
+          log.setPreallocating(!saturated);
+          log.setKeptSegments(saturated ? keptIfSaturated : 0);
           log.write(batches);
           inventory.extendTo(log.newestSegment());
           if (log.isFull()) {
@@ -84,9 +89,10 @@ final class SegmentStore implements AutoCloseable {
       long synced = SyncedSequenceFile.read(directory);
       SyncedSequenceFile syncMarker = SyncedSequenceFile.open(directory, synced);
       opened.push(syncMarker);
+      long diskBytes = DiskSpace.of(directory).capacity();
       SegmentedLog log = SegmentedLog.open(
           directory,
-          sizes(config, DiskSpace.of(directory).capacity()),
+          sizes(config, diskBytes),
           group -> LogBounds.read(database, new GroupId(group))
               .map(LogBounds::start)
               .orElse(Long.MAX_VALUE),
@@ -97,7 +103,14 @@ final class SegmentStore implements AutoCloseable {
       SegmentInventory inventory =
           SegmentInventory.create(database.directory(), log, config.syncLog());
       opened.clear();
-      return new SegmentStore(database, log, syncMarker, inventory, config, name, onFailure);
+      return new SegmentStore(
+          database,
+          log,
+          syncMarker,
+          inventory,
+          keptIfSaturated(config, diskBytes),
+          name,
+          onFailure);
     } catch (SegmentedLog.LossException e) {
       throw new DataLossException(database.directory(), String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -120,6 +133,16 @@ final class SegmentStore implements AutoCloseable {
         SpaceLimits.logBytes(Math.min(config.walBytes(), config.writeBufferBytes()), diskBytes);
     int segments = (int) Math.max(SEGMENTS, Math.min(SEGMENTS_MAX / 2, wanted / SEGMENT_MAX));
     return new SegmentedLog.Config(segmentBytes, segments, config.syncLog());
+  }
+
+  /**
+   * Returns how many segments are kept while the disk is saturated. A replica that receives a
+   * snapshot or lags behind holds entries back for a while. Moving them to the database would
+   * double the writes of its group's stores.
+   */
+  static int keptIfSaturated(RaftDatabaseConfig config, long diskBytes) {
+    long bytes = SpaceLimits.logBytes(config.walBytes() / 2 * 3, diskBytes);
+    return (int) Math.min(SEGMENTS_IF_SATURATED, bytes / SEGMENT_MAX);
   }
 
   /**
