@@ -60,6 +60,11 @@ final class DatabaseOptions {
     this.writeBuffers = keep(new WriteBufferManager(config.writeBufferBytes(), cache));
   }
 
+  /** Returns the size of a memtable of the application's families. */
+  static long memtableBytes(RaftDatabaseConfig config) {
+    return config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR;
+  }
+
   private <T extends AutoCloseable> T keep(T created) {
     opened.push(created);
     return created;
@@ -112,7 +117,7 @@ final class DatabaseOptions {
     return keep(options)
         .setTableFormatConfig(table)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setWriteBufferSize(config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR)
+        .setWriteBufferSize(memtableBytes(config))
         .setMaxWriteBufferNumber(3)
         .setLevelCompactionDynamicLevelBytes(true)
         .setMaxBytesForLevelBase(256 * MB)
@@ -151,7 +156,7 @@ final class DatabaseOptions {
         .setMaxTotalWalSize(walBytes)
         // Write the data of flushes and compactions to disk continuously. Otherwise it would
         // accumulate and delay the log's syncs.
-        .setBytesPerSync(MB)
+        .setBytesPerSync(BackgroundPacing.LARGE_BYTES)
         .setStrictBytesPerSync(true)
         // Recovers the records before the first unreadable one. It may be incomplete because of a
         // crash, or corrupt: the synced sequence number distinguishes the two. If a later log file

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that the disk of a database hangs, and that it works again. One thread checks the
  * operations in progress and never touches the disk. A second one syncs a small write every second,
- * so that the stall of an idle disk is found too. Thread-safe.
+ * so that the stall of an idle disk is found too, and paces flushes and compactions. Thread-safe.
  *
  * @hidden
  */
@@ -67,6 +67,7 @@ public final class DiskWatchdogLoop implements AutoCloseable {
         .task("check for a stalled disk", loop::check)
         .every(Duration.ofNanos(loop.checkNanos));
     loop.probes.task("disk probe", loop::probe).every(PROBE_PERIOD);
+    loop.probes.task("pacing of flushes", database::paceBackgroundWrites).every(PROBE_PERIOD);
     return loop;
   }
 

@@ -46,6 +46,7 @@ public final class RaftDatabase implements AutoCloseable {
   private final ColumnFamilies families;
   private final Deque<AutoCloseable> opened;
   private final WalBypass bypass;
+  private final BackgroundPacer pacer;
   private final LogWriter writer;
   private final SyncedSequenceFile syncMarker;
   private final RaftDatabaseConfig config;
@@ -77,6 +78,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.name = Objects.toString(directory.getFileName(), "root");
     this.bypass = new WalBypass(db, families, config.walBypassAfterBytes());
     opened.push(bypass);
+    this.pacer = new BackgroundPacer(db, families, DatabaseOptions.memtableBytes(config));
     this.writer = new LogWriter(
         db,
         bypass,
@@ -368,6 +370,27 @@ public final class RaftDatabase implements AutoCloseable {
         }
       }
     });
+  }
+
+  /**
+   * Adapts flushes and compactions to the load of the disk. Must be called about once a second.
+   *
+   * @throws IllegalStateException if that has failed; the database remains usable
+   */
+  void paceBackgroundWrites() {
+    // Watched, since the next probe waits for it.
+    DiskOperations.Operation watched = operations.beginFlush();
+    gate.readLock().lock();
+    try (watched) {
+      if (!closed.get() && failure.get() == null) {
+        pacer.check(isDiskSaturated(), segmentTotals().bytes());
+      }
+    } catch (RocksDBException e) {
+      throw new IllegalStateException(
+          "setting the database's options failed: " + e.getMessage(), e);
+    } finally {
+      gate.readLock().unlock();
+    }
   }
 
   /** Returns the value of a key; empty if it does not exist. */
