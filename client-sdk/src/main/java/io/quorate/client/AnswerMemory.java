@@ -38,6 +38,14 @@ public interface AnswerMemory {
     return false;
   }
 
+  /**
+   * Returns the flow of a gateway's client, whose share of a store the request takes; empty for the
+   * share of this client.
+   */
+  default String flow() {
+    return "";
+  }
+
   /** Adds the size of a part of a range, and returns the part. */
   default RangeResult count(RangeResult part) {
     if (this != UNLIMITED) {

@@ -159,6 +159,9 @@ public final class Protocol {
   /** Feature level from which a transaction can commit at a primary key that it has not locked. */
   public static final int LAST_AGENT_COMMITS = 12;
 
+  /** Feature level from which a store gives each client of a gateway a share of its own. */
+  public static final int NAMED_FLOWS = 12;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 
@@ -199,9 +202,15 @@ public final class Protocol {
       case PUT -> request.getPut().getSerializedSize();
       case RESTORE -> request.getRestore().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
       case IMPORT_KEYS -> request.getImportKeys().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
-      // A gateway's own limit must not make its client's request too large.
-      default -> request.getSerializedSize() - limitBytes(request);
+      // What a gateway adds must not make its client's request too large.
+      default -> request.getSerializedSize() - limitBytes(request) - flowBytes(request);
     };
+  }
+
+  private static int flowBytes(Request request) {
+    return request.getFlow().isEmpty()
+        ? 0
+        : CodedOutputStream.computeStringSize(Request.FLOW_FIELD_NUMBER, request.getFlow());
   }
 
   private static int limitBytes(Request request) {

@@ -52,6 +52,11 @@ public final class FairGate {
     return queue.tryAdmit(ticket, clock.getAsLong());
   }
 
+  /** Adds a request that waits elsewhere to the usage of its tenant. It takes no window. */
+  public synchronized void count(Ticket ticket) {
+    queue.count(ticket, clock.getAsLong());
+  }
+
   /**
    * Queues the request.
    *

@@ -130,6 +130,11 @@ public final class FairQueue {
     return true;
   }
 
+  /** Adds a request that does not pass this queue to the usage of its tenant. */
+  void count(Ticket ticket, long now) {
+    flowOf(ticket, now).cost += ticket.cost;
+  }
+
   void add(Ticket ticket, long now) {
     Flow flow = flowOf(ticket, now);
     ticket.state = Ticket.State.WAITING;

@@ -122,6 +122,11 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return caller.isOver();
   }
 
+  @Override
+  protected String flow() {
+    return caller.flow();
+  }
+
   private boolean isLeaseGrant() {
     Request.Builder request = Request.newBuilder();
     operation.fill(request);
@@ -259,6 +264,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
             Integer.MAX_VALUE,
             Math.max(1, TimeUnit.NANOSECONDS.toMillis(attemptDeadlineNanos() - nowNanos))))
         .setSequence(sequence)
+        .setFlow(flow())
         .setTrace(span.traceparent());
     if (hasIdempotencyKey) {
       if (!outcomeUnknown) {
@@ -277,7 +283,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected int sizeBytes() {
-    return operation.sizeBytes() + HEAD_BYTES;
+    return operation.sizeBytes() + HEAD_BYTES + flow().length();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.quorate.admission.ConcurrencyLimit;
 import io.quorate.admission.QueueLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,9 @@ final class RegionWindows {
   /** The requests of one region. */
   static final class Window {
     private final long region;
-    private final ArrayDeque<StoreCall> held = new ArrayDeque<>(0);
+
+    /** By flow; no queue is empty. The first flow is served next, and then becomes the last. */
+    private final Map<String, ArrayDeque<StoreCall>> held = new LinkedHashMap<>();
 
     /**
      * After a split or an election, all held requests are redirected. None has the time to wait
@@ -44,8 +47,27 @@ final class RegionWindows {
       return requests == 0 && !queueLimit.isLimited(now);
     }
 
-    private int waiting() {
-      return retries.size() + held.size();
+    private boolean hasWaiting() {
+      return !retries.isEmpty() || !held.isEmpty();
+    }
+
+    /** Returns the number of retries, and of the flow's held requests. */
+    private int waiting(String flow) {
+      ArrayDeque<StoreCall> own = held.get(flow);
+      return retries.size() + (own == null ? 0 : own.size());
+    }
+
+    private StoreCall next() {
+      if (!retries.isEmpty()) {
+        return retries.remove();
+      }
+      ArrayDeque<StoreCall> first = held.values().iterator().next();
+      StoreCall next = first.remove();
+      held.remove(next.flow());
+      if (!first.isEmpty()) {
+        held.put(next.flow(), first);
+      }
+      return next;
     }
   }
 
@@ -72,15 +94,16 @@ final class RegionWindows {
       return false;
     }
     Window window = windows.computeIfAbsent(call.regionId(), Window::new);
-    if (window.waiting() == 0 && hasCapacity(window)) {
+    if (!window.hasWaiting() && hasCapacity(window)) {
       admit(window, call);
       return false;
     }
     call.servedBefore = window.queueLimit.served();
     if (call.dequeued) {
       window.retries.add(call);
-    } else if (window.queueLimit.admits(window.waiting(), call.deadlineNanos() - now, now)) {
-      window.held.add(call);
+    } else if (window.queueLimit.admits(
+        window.waiting(call.flow()), call.deadlineNanos() - now, now)) {
+      window.held.computeIfAbsent(call.flow(), flow -> new ArrayDeque<>()).add(call);
     } else {
       late.add(call);
       return false;
@@ -89,12 +112,14 @@ final class RegionWindows {
   }
 
   /**
-   * Returns whether the request is a new one for a region whose queue is kept short. Thread-safe.
+   * Returns whether the request is a new one for a region whose queue is kept short. One of a named
+   * flow is judged by {@link #add}, since another flow may be the cause. Thread-safe.
    */
   boolean isOverloaded(StoreCall call, long now) {
     Window window = windows.get(call.regionId());
     return window != null
         && !call.dequeued
+        && call.flow().isEmpty()
         && window.queueLimit.appliesTo(call.deadlineNanos() - now, now)
         && !call.isUrgent();
   }
@@ -142,8 +167,8 @@ final class RegionWindows {
     long latency = now - call.sinceNanos;
     storeLimit.onEnded(latency, call.timeoutNanos);
     window.limit.onEnded(latency, call.timeoutNanos);
-    while (hasCapacity(window) && window.waiting() > 0) {
-      StoreCall next = (window.retries.isEmpty() ? window.held : window.retries).remove();
+    while (hasCapacity(window) && window.hasWaiting()) {
+      StoreCall next = window.next();
       long waited = now - next.sinceNanos;
       long left = next.deadlineNanos() - now;
       // In a queue that is always full, requests that start at their deadline would all be too
@@ -173,7 +198,10 @@ final class RegionWindows {
     long next = Long.MAX_VALUE;
     for (Window window : windows.values()) {
       next = Math.min(next, expire(window, window.retries, now));
-      next = Math.min(next, expire(window, window.held, now));
+      for (ArrayDeque<StoreCall> held : window.held.values()) {
+        next = Math.min(next, expire(window, held, now));
+      }
+      window.held.values().removeIf(ArrayDeque::isEmpty);
     }
     return next;
   }
@@ -208,7 +236,7 @@ final class RegionWindows {
     List<StoreCall> taken = new ArrayList<>();
     for (Window window : windows.values()) {
       taken.addAll(window.retries);
-      taken.addAll(window.held);
+      window.held.values().forEach(taken::addAll);
       window.retries.clear();
       window.held.clear();
     }

@@ -72,6 +72,11 @@ public abstract class StoreCall {
     return false;
   }
 
+  /** Returns the flow for which a gateway sends the request; empty for the client's own. */
+  protected String flow() {
+    return "";
+  }
+
   /** Builds the message when the request is sent. */
   protected abstract Request.Builder request(long nowNanos);
 

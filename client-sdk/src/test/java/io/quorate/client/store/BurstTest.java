@@ -8,6 +8,7 @@ import io.quorate.client.retry.Failure;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,8 @@ class BurstTest {
   private static final class Call extends StoreCall {
     private final long region;
     private final boolean urgent;
+    private String flow = "";
+    private long deadline = 10 * SECOND;
 
     Call(long region, int size, boolean urgent) {
       this.region = region;
@@ -32,7 +35,7 @@ class BurstTest {
 
     @Override
     public long deadlineNanos() {
-      return 10 * SECOND;
+      return deadline;
     }
 
     @Override
@@ -43,6 +46,11 @@ class BurstTest {
     @Override
     protected boolean isUrgent() {
       return urgent;
+    }
+
+    @Override
+    protected String flow() {
+      return flow;
     }
 
     @Override
@@ -75,6 +83,28 @@ class BurstTest {
     Call other = add(2, 1, false);
     Call urgent = add(1, 1, true);
     assertThat(sent).containsExactly(first, other, urgent);
+  }
+
+  @Test
+  void theFlowsOfAGatewayAlternateAndOnlyTheFloodIsRefused() {
+    add(1, FULL, false);
+    add(1, 1, false);
+    windows.expire(10 * SECOND);
+    List<Call> calls = new ArrayList<>();
+    for (int i = 0; i < QueueLimit.MIN_LENGTH + 2; i++) {
+      Call call = new Call(1, FULL, false);
+      call.flow = i <= QueueLimit.MIN_LENGTH ? "flood" : "light";
+      call.deadline = 20 * SECOND;
+      calls.add(call);
+      windows.add(call, 10 * SECOND);
+    }
+    Call light = calls.get(QueueLimit.MIN_LENGTH + 1);
+
+    assertThat(windows.takeLate()).hasSize(2).endsWith(calls.get(QueueLimit.MIN_LENGTH));
+    for (Call next : List.of(calls.get(0), light, calls.get(1), calls.get(2))) {
+      windows.ended(sent.remove(), 10 * SECOND);
+      assertThat(sent).containsExactly(next);
+    }
   }
 
   @Test

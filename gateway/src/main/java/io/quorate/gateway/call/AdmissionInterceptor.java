@@ -24,13 +24,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the calls of one namespace within its rate, and in the order of the gateway's fair queue.
  * A call above the rate waits, since etcd's clients do not retry a refusal. {@link EtcdMethods}
- * says which calls pass. Thread-safe.
+ * says which calls pass.
+ *
+ * <p>A write of one key names its flow to the store and waits in the store's fair queue instead.
+ * Only what exceeds {@link #FORWARDED_BYTES_MAX} is held back here. Thread-safe.
  */
 public final class AdmissionInterceptor implements ServerInterceptor {
   private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -38,9 +43,17 @@ public final class AdmissionInterceptor implements ServerInterceptor {
   /** Memory of a waiting call beside its request. */
   private static final int CALL_BYTES = 1024;
 
+  /** Memory of the writes in progress that have skipped the gateway's queue. */
+  static final int FORWARDED_BYTES_MAX = 8 << 20;
+
+  /** The name of a user may be long, and each request repeats it. */
+  private static final int FLOW_LENGTH_MAX = 128;
+
   private final RateLimit limit = new RateLimit();
   private final LongSupplier rate;
   private final Semaphore waitingBytes;
+  private final Semaphore forwardedBytes = new Semaphore(FORWARDED_BYTES_MAX);
+  private final BooleanSupplier storesKnowFlows;
   private final FairGate gate;
   private final Tenants tenants;
   private final Executor starts;
@@ -51,7 +64,13 @@ public final class AdmissionInterceptor implements ServerInterceptor {
    * @param starts starts calls that have waited: the thread that admits one is inside another call
    */
   public AdmissionInterceptor(
-      LongSupplier rate, long waitingBytesMax, FairGate gate, Tenants tenants, Executor starts) {
+      LongSupplier rate,
+      long waitingBytesMax,
+      BooleanSupplier storesKnowFlows,
+      FairGate gate,
+      Tenants tenants,
+      Executor starts) {
+    this.storesKnowFlows = storesKnowFlows;
     this.rate = rate;
     this.waitingBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, waitingBytesMax));
     this.gate = gate;
@@ -88,6 +107,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     private volatile boolean large;
     private volatile @Nullable Ticket ticket;
     private volatile long responseBytes;
+    private final AtomicInteger forwarded = new AtomicInteger();
 
     Counted(ServerCall<Q, A> call, long perSecond) {
       super(call);
@@ -113,6 +133,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     }
 
     void leave() {
+      forwardedBytes.release(forwarded.getAndSet(0));
       Ticket held = ticket;
       if (held != null) {
         gate.leave(held, responseBytes);
@@ -132,6 +153,9 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     private int requestBytes;
 
     @GuardedBy("this")
+    private boolean writesOneKey;
+
+    @GuardedBy("this")
     private boolean ended;
 
     Delayed(Counted<Q, ?> call, @Nullable String flow, ServerCall.Listener<Q> service) {
@@ -145,6 +169,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
       requestBytes = ((MessageLite) message).getSerializedSize();
       call.large = requestBytes >= RateLimit.TOKEN_BYTES
           || (message instanceof RangeRequest range && !range.getRangeEnd().isEmpty());
+      writesOneKey = OneKeyWrites.contains(message);
       super.onMessage(message);
     }
 
@@ -183,13 +208,32 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     }
 
     private synchronized void enter() {
-      Ticket ticket = flow == null ? null : new Ticket(flow, requestBytes);
+      if (flow == null || forward(flow)) {
+        super.onHalfClose();
+        return;
+      }
+      Ticket ticket = new Ticket(flow, requestBytes);
       call.ticket = ticket;
-      if (ticket == null || gate.tryEnter(ticket)) {
+      if (gate.tryEnter(ticket)) {
         super.onHalfClose();
       } else {
         gate.enqueue(ticket, () -> starts.execute(() -> resume(super::onHalfClose)));
       }
+    }
+
+    /** Leaves the call's share to the store if it can. Returns whether the call may start now. */
+    private synchronized boolean forward(String name) {
+      if (!writesOneKey || !storesKnowFlows.getAsBoolean()) {
+        return false;
+      }
+      CallMemory.current().setFlow(name.substring(0, Math.min(name.length(), FLOW_LENGTH_MAX)));
+      int bytes = requestBytes + CALL_BYTES;
+      if (!forwardedBytes.tryAcquire(bytes)) {
+        return false;
+      }
+      call.forwarded.set(bytes);
+      gate.count(new Ticket(name, requestBytes));
+      return true;
     }
 
     /** Continues a call that has waited, unless it has ended meanwhile. */

@@ -76,6 +76,8 @@ public final class CallMemory implements AnswerMemory {
   @GuardedBy("this")
   private boolean over;
 
+  private volatile String flow = "";
+
   /**
    * Creates the memory of a new call.
    *
@@ -217,6 +219,16 @@ public final class CallMemory implements AnswerMemory {
   @Override
   public synchronized boolean isOver() {
     return over;
+  }
+
+  @Override
+  public String flow() {
+    return flow;
+  }
+
+  /** Called before the service starts the call. */
+  void setFlow(String name) {
+    flow = name;
   }
 
   /** Returns the bytes read so far. */

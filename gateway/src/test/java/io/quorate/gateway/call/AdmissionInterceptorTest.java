@@ -12,6 +12,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.admission.FairGate;
 import io.quorate.admission.FairQueue;
+import io.quorate.memory.RequestMemory;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
@@ -37,7 +38,9 @@ class AdmissionInterceptorTest {
   private final ArrayDeque<StreamObserver<PutResponse>> running = new ArrayDeque<>();
   private final List<String> started = new ArrayList<>();
   private String tenant = "";
+  private final List<String> flows = new ArrayList<>();
   private long rate;
+  private boolean storesKnowFlows;
   private Server server;
   private ManagedChannel channel;
 
@@ -49,11 +52,18 @@ class AdmissionInterceptorTest {
       @Override
       public void put(PutRequest request, StreamObserver<PutResponse> response) {
         started.add(request.getKey().toStringUtf8());
+        flows.add(CallMemory.current().flow());
         running.add(response);
       }
     });
     builder.intercept(new AdmissionInterceptor(
-        () -> rate, WAITING_BYTES, gate, (caller, client) -> tenant, starts::add));
+        () -> rate,
+        WAITING_BYTES,
+        () -> storesKnowFlows,
+        gate,
+        (caller, client) -> tenant,
+        starts::add));
+    builder.intercept(new MemoryGate(RequestMemory.ofHeap()));
     server = builder.build().start();
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
   }
@@ -97,6 +107,27 @@ class AdmissionInterceptorTest {
     assertThat(started).containsExactly("first", "small", "last");
     assertThat(List.of(first, small, last)).allMatch(Future::isDone);
     assertThat(gate.waiting()).isZero();
+  }
+
+  @Test
+  void putsNameTheirFlowAndWaitHereOnlyBeyondTheLimit() {
+    storesKnowFlows = true;
+    int bytes = AdmissionInterceptor.FORWARDED_BYTES_MAX / 5;
+    for (int round = 0; round < 2; round++) {
+      flows.clear();
+      List<Future<PutResponse>> puts = new ArrayList<>();
+      for (int i = 0; i < 7; i++) {
+        puts.add(put("flood", "large", bytes));
+      }
+      puts.add(put("light", "small", 1));
+
+      // Four fit into the limit, and one into the window.
+      assertThat(flows).containsExactly("flood", "flood", "flood", "flood", "flood", "light");
+      assertThat(gate.waiting()).isEqualTo(2);
+      respondToAll();
+      assertThat(flows).hasSize(8).doesNotContain("");
+      assertThat(puts).allMatch(Future::isDone);
+    }
   }
 
   @Test

@@ -106,6 +106,12 @@ public final class AccessGuard {
         client.placement().oracle());
     delegate = new TxnDelegate(new InlineClient(client), memory.pool(RequestMemory.Part.RANGES));
   }
+
+  /** Returns whether the caller may speak for other clients. Without a key, anybody can. */
+  public boolean mayBeGateway(Principal caller) {
+    return view == null || caller.isSystem();
+  }
+
   /** Returns a guard that admits this one's root to the regions of another namespace. */
   AccessGuard forOperators(RegionDispatch other) {
     return new AccessGuard(other, UnaryOperator.identity(), view, audit, true);

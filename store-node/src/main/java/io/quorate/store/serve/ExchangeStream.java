@@ -70,6 +70,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private final FairGate gate;
   private final StreamAdmission admission;
   private final LongFunction<String> tenantOfClient;
+
+  /** Whether the client is a gateway, whose requests take the shares of the flows they name. */
+  private final boolean trustsFlows;
+
   private String tenant = "";
 
   /**
@@ -124,6 +128,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       BooleanSupplier storeIsBusy,
       FairGate gate,
       LongFunction<String> tenantOfClient,
+      boolean trustsFlows,
       Consumer<ExchangeStream> onEnd) {
     this.call = call;
     this.check = check;
@@ -140,6 +145,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.gate = gate;
     this.admission = new StreamAdmission(gate, loop, System::nanoTime);
     this.tenantOfClient = tenantOfClient;
+    this.trustsFlows = trustsFlows;
     call.disableAutoRequest();
     call.setOnReadyHandler(this::scheduleDrain);
     call.setOnCancelHandler(this::end);
@@ -232,11 +238,15 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private boolean exceedsShare(Request request) {
     return RequestKind.of(request).isForeground()
         && requests.used() > requests.limit() / 4 * 3
-        && gate.hasWaiting(tenant);
+        && gate.hasWaiting(flowOf(request));
+  }
+
+  private String flowOf(Request request) {
+    return trustsFlows && !request.getFlow().isEmpty() ? request.getFlow() : tenant;
   }
 
   private void beginWhenAdmitted(Envelope from, Request request, int bytes) {
-    Ticket ticket = new Ticket(tenant, request.getSerializedSize());
+    Ticket ticket = new Ticket(flowOf(request), request.getSerializedSize());
     Consumer<Response> sink = response -> {
       finish(response, bytes);
       gate.leave(ticket, response.getSerializedSize());

@@ -7,6 +7,7 @@ import io.quorate.auth.Principal;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.Spool;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.namespace.Tenants;
 import io.quorate.proto.RequestBatch;
@@ -79,6 +80,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         busy,
         gate,
         client -> tenants.in(selection.namespace()).of(caller, Long.toHexString(client)),
+        selection.namespace() == NamespaceKeys.DEFAULT && guard.mayBeGateway(caller),
         streams::remove);
     streams.add(created[0]);
     return created[0];

@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.admission.FairQueue;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.memory.Spool;
 import io.quorate.model.HostPort;
@@ -153,6 +154,25 @@ class StoreServiceTest {
     send(envelope(), 1, LongStream.of(2));
     awaitResponses(2);
     assertThat(batches).extracting(ResponseBatch::getBusy).containsExactly(false, true);
+  }
+
+  @Test
+  void aRequestTakesTheShareOfTheFlowThatItNames() {
+    Request get = Request.newBuilder()
+        .setRegionId(1)
+        .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+        .build();
+    // The gate forgets a flow within two seconds, so each try sends again.
+    Awaitility.await().untilAsserted(() -> {
+      stream.onNext(RequestBatch.newBuilder()
+          .setEnvelope(envelope().setClientId(7))
+          .addRequests(get)
+          .addRequests(get.toBuilder().setFlow("user web"))
+          .build());
+      assertThat(service.gate().top(5))
+          .extracting(FairQueue.Usage::tenant)
+          .containsExactlyInAnyOrder("client 7", "user web");
+    });
   }
 
   @Test
