@@ -156,7 +156,7 @@ final class DatabaseOptions {
         .setMaxTotalWalSize(walBytes)
         // Write the data of flushes and compactions to disk continuously. Otherwise it would
         // accumulate and delay the log's syncs.
-        .setBytesPerSync(BackgroundPacing.LARGE_BYTES)
+        .setBytesPerSync(FlushPacing.LARGE_BYTES)
         .setStrictBytesPerSync(true)
         // Recovers the records before the first unreadable one. It may be incomplete because of a
         // crash, or corrupt: the synced sequence number distinguishes the two. If a later log file

@@ -46,7 +46,7 @@ public final class RaftDatabase implements AutoCloseable {
   private final ColumnFamilies families;
   private final Deque<AutoCloseable> opened;
   private final WalBypass bypass;
-  private final BackgroundPacer pacer;
+  private final FlushPacer pacer;
   private final LogWriter writer;
   private final SyncedSequenceFile syncMarker;
   private final RaftDatabaseConfig config;
@@ -78,7 +78,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.name = Objects.toString(directory.getFileName(), "root");
     this.bypass = new WalBypass(db, families, config.walBypassAfterBytes());
     opened.push(bypass);
-    this.pacer = new BackgroundPacer(db, families, DatabaseOptions.memtableBytes(config));
+    this.pacer = new FlushPacer(db, families, DatabaseOptions.memtableBytes(config));
     this.writer = new LogWriter(
         db,
         bypass,

@@ -13,7 +13,7 @@ package io.quorate.raft.storage;
  * @param allowedChecks number of the latest checks in a row that have allowed small steps, up to
  *     {@link #CHECKS}
  */
-record BackgroundPacing(long smallBytes, int allowedChecks) {
+record FlushPacing(long smallBytes, int allowedChecks) {
   static final long LARGE_BYTES = 1 << 20;
 
   /** Checks before steps become small. Limits the changes, each of which writes a file. */
@@ -28,9 +28,9 @@ record BackgroundPacing(long smallBytes, int allowedChecks) {
   private static final int STEPS_PER_SECOND = 64;
 
   /** Returns the initial state, which has large steps. */
-  static BackgroundPacing of(long memtableBytes) {
+  static FlushPacing of(long memtableBytes) {
     long bytes = memtableBytes / STEPS_PER_MEMTABLE;
-    return new BackgroundPacing(Math.max(MIN_BYTES, Math.min(LARGE_BYTES, bytes)), 0);
+    return new FlushPacing(Math.max(MIN_BYTES, Math.min(LARGE_BYTES, bytes)), 0);
   }
 
   /**
@@ -38,9 +38,9 @@ record BackgroundPacing(long smallBytes, int allowedChecks) {
    *
    * @param behind whether so many flushes or compactions wait that writes could be stalled soon
    */
-  BackgroundPacing next(boolean saturated, boolean behind, double logBytesPerSecond) {
+  FlushPacing next(boolean saturated, boolean behind, double logBytesPerSecond) {
     boolean small = saturated && !behind && logBytesPerSecond <= smallBytes * STEPS_PER_SECOND;
-    return new BackgroundPacing(smallBytes, small ? Math.min(CHECKS, allowedChecks + 1) : 0);
+    return new FlushPacing(smallBytes, small ? Math.min(CHECKS, allowedChecks + 1) : 0);
   }
 
   long stepBytes() {

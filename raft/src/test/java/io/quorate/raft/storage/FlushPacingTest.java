@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-class BackgroundPacingTest {
+class FlushPacingTest {
   private static final long MB = 1 << 20;
 
   /** The small step for the default write buffers. */
@@ -21,8 +21,8 @@ class BackgroundPacingTest {
   @TempDir
   Path directory;
 
-  private static BackgroundPacing saturated(long memtableBytes, int checks) {
-    BackgroundPacing pacing = BackgroundPacing.of(memtableBytes);
+  private static FlushPacing saturated(long memtableBytes, int checks) {
+    FlushPacing pacing = FlushPacing.of(memtableBytes);
     for (int i = 0; i < checks; i++) {
       pacing = pacing.next(/* saturated= */ true, /* behind= */ false, 4e6);
     }
@@ -45,9 +45,9 @@ class BackgroundPacingTest {
 
   @Test
   void idleDiskOrBacklogOrFastLogRestoresTheInitialStateAtOnce() {
-    BackgroundPacing small = saturated(16 * MB, 500);
+    FlushPacing small = saturated(16 * MB, 500);
 
-    assertThat(BackgroundPacing.of(16 * MB))
+    assertThat(FlushPacing.of(16 * MB))
         .isEqualTo(small.next(/* saturated= */ false, /* behind= */ false, 4e6))
         .isEqualTo(small.next(/* saturated= */ true, /* behind= */ true, 4e6))
         .isEqualTo(small.next(/* saturated= */ true, /* behind= */ false, 9e6));
@@ -56,11 +56,11 @@ class BackgroundPacingTest {
   @Test
   void databaseTakesSmallStepsOnASaturatedDiskUntilItsFlushesFallBehind() throws Exception {
     try (RaftDatabase database = LogFixture.openUnsynced(directory)) {
-      for (int i = 0; i < BackgroundPacing.CHECKS; i++) {
+      for (int i = 0; i < FlushPacing.CHECKS; i++) {
         database.paceBackgroundWrites();
       }
       assertStep(MB);
-      for (int i = 0; i < BackgroundPacing.CHECKS; i++) {
+      for (int i = 0; i < FlushPacing.CHECKS; i++) {
         checkSaturated(database);
       }
       assertStep(SMALL);

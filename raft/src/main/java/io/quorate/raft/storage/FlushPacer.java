@@ -6,10 +6,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Applies {@link BackgroundPacing} to a database. A change affects the files that RocksDB begins
+ * Applies {@link FlushPacing} to a database. A change affects the files that RocksDB begins
  * afterwards. Thread-safe.
  */
-final class BackgroundPacer {
+final class FlushPacer {
   /** RocksDB stops writes at three. */
   private static final int MEMTABLES_BEHIND = 2;
 
@@ -20,15 +20,15 @@ final class BackgroundPacer {
 
   private final RocksDB db;
   private final ColumnFamilies families;
-  private BackgroundPacing pacing;
-  private long appliedBytes = BackgroundPacing.LARGE_BYTES;
+  private FlushPacing pacing;
+  private long appliedBytes = FlushPacing.LARGE_BYTES;
   private long checkedLogBytes;
   private long checkedAt = System.nanoTime();
 
-  BackgroundPacer(RocksDB db, ColumnFamilies families, long memtableBytes) {
+  FlushPacer(RocksDB db, ColumnFamilies families, long memtableBytes) {
     this.db = db;
     this.families = families;
-    this.pacing = BackgroundPacing.of(memtableBytes);
+    this.pacing = FlushPacing.of(memtableBytes);
   }
 
   /**
