@@ -22,6 +22,9 @@ public final class LoadRecorder {
   /** Rows that a viewer gets at most. */
   private static final int SHOWN_ROWS_MAX = 1_024;
 
+  /** A region with a longer first key shares the row before it, since rows outlive regions. */
+  private static final int START_BYTES_MAX = 512;
+
   private final LoadLimits limits;
   private final Deque<LoadSlice> recent = new ArrayDeque<>();
   private final Deque<LoadSlice> older = new ArrayDeque<>();
@@ -52,7 +55,11 @@ public final class LoadRecorder {
       return;
     }
     List<LoadRow> rows = new ArrayList<>(regions.size());
-    regions.forEach(region -> rows.add(LoadRow.of(region)));
+    for (RegionInfo region : regions) {
+      LoadRow row = LoadRow.of(region);
+      boolean joins = row.start().length() > START_BYTES_MAX && !rows.isEmpty();
+      rows.add(joins ? rows.remove(rows.size() - 1).with(row) : row);
+    }
     recent.add(new LoadSlice(
         fromNanos,
         toNanos,

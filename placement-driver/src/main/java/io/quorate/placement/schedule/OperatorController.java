@@ -1,5 +1,6 @@
 package io.quorate.placement.schedule;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -31,6 +32,10 @@ import java.util.function.Predicate;
  */
 public final class OperatorController {
   private static final int ENDED_KEPT = 1_000;
+
+  /** Size of the keys that the ended operators may keep. The newest one stays in any case. */
+  private static final int ENDED_KEY_BYTES = 256 << 10;
+
   private static final long MILLION = 1_000_000L;
 
   /**
@@ -90,6 +95,7 @@ public final class OperatorController {
   private final Map<RegionId, Progress> coolingDown = new LinkedHashMap<>();
   private final Deque<Progress> ended = new ArrayDeque<>();
   private final Map<State, Long> endedCounts = new EnumMap<>(State.class);
+  private long endedKeyBytes;
   private long lastNumber;
 
   public OperatorController(ScheduleConfig scheduleConfig) {
@@ -349,9 +355,26 @@ public final class OperatorController {
     }
     endedCounts.merge(how, 1L, Long::sum);
     ended.addFirst(over);
-    if (ended.size() > ENDED_KEPT) {
-      ended.removeLast();
+    endedKeyBytes += keyBytes(over.operator());
+    while (ended.size() > (endedKeyBytes > ENDED_KEY_BYTES ? 1 : ENDED_KEPT)) {
+      endedKeyBytes -= keyBytes(ended.removeLast().operator());
     }
+  }
+
+  private static long keyBytes(Operator operator) {
+    long bytes = borderBytes(operator.region().descriptor());
+    for (Step step : operator.steps()) {
+      if (step instanceof Step.Merge merge) {
+        bytes += borderBytes(merge.right());
+      } else if (step instanceof Step.Split split) {
+        bytes += split.keys().stream().mapToLong(Bytes::length).sum();
+      }
+    }
+    return bytes;
+  }
+
+  private static int borderBytes(RegionDescriptor region) {
+    return region.range().start().length() + region.range().end().length();
   }
 
   /** Returns the regions that the schedulers must not change. */

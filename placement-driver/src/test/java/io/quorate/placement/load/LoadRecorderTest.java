@@ -71,6 +71,16 @@ class LoadRecorderTest {
   }
 
   @Test
+  void aRegionWithALongFirstKeySharesTheRowBeforeIt() {
+    LoadRecorder recorder = new LoadRecorder(LIMITS);
+    List<Bytes> splits = List.of(Bytes.utf8("g".repeat(1_000)), Bytes.utf8("m"));
+    recorder.add(0, SECOND, regions(splits, 10, 20, 40), 0);
+    ShowLoadResponse shown = show(recorder, SECOND, 100);
+    assertThat(shown.getRowsList()).extracting(row -> row.getRegions()).containsExactly(2, 1);
+    assertThat(shown.getColumns(0).getLoadsList()).containsExactly(30f, 40f);
+  }
+
+  @Test
   void eachRegionIsARowWhileThereAreFew() {
     LoadRecorder recorder = new LoadRecorder(LIMITS);
     recorder.add(0, SECOND, regions(List.of(Bytes.utf8("m")), 10, 30), 2.5);
