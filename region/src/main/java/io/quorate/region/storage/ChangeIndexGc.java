@@ -25,6 +25,8 @@ import java.util.TreeMap;
  * appear again without its tombstone. So all versions under a tombstone are searched too.
  */
 final class ChangeIndexGc implements GcPass.Work {
+  /** Size of the keys after which a step ends, however few they are. */
+  private static final int STEP_BYTES = 1 << 20;
 
   private final SharedStore store;
   private final RegionDescriptor region;
@@ -81,11 +83,14 @@ final class ChangeIndexGc implements GcPass.Work {
     Map<Bytes, NotedChange> belowSafePoint = new TreeMap<>();
     Map<Bytes, NotedChange> atSafePoint = new TreeMap<>();
     long end = visited + records;
+    long keyBytes = 0;
     for (NotedChange next = changes.peek();
-        next != null && (visited < end || next.place().equals(after));
+        next != null
+            && ((visited < end && keyBytes < STEP_BYTES) || next.place().equals(after));
         next = changes.peek()) {
       ChangeRecord.Change entry = changes.nextEntry();
       visited++;
+      keyBytes += entry.key().length();
       after = next.place();
       removals.reach(next.revision());
       if (!entry.replacesNothing()

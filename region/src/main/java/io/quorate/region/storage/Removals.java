@@ -16,6 +16,9 @@ final class Removals {
   /** Maximum number of deletions in one write. */
   static final int BATCH_REMOVALS = 1_000;
 
+  /** Size of the keys from which a write takes no further deletions. */
+  private static final int BATCH_BYTES = 512 << 10;
+
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Removal(byte[] place, int keyBytes, int valueBytes) {}
 
@@ -24,6 +27,7 @@ final class Removals {
   private final DataMark mark;
   private final List<Removal> versions = new ArrayList<>();
   private final List<byte[]> tombstones = new ArrayList<>();
+  private long keyBytes;
   private long revision;
   private RegionCounters written = RegionCounters.ZERO;
 
@@ -41,6 +45,7 @@ final class Removals {
   /** Removes a version that a later one has replaced. */
   void add(byte[] place, Bytes key, int valueBytes) {
     versions.add(new Removal(place, key.length(), valueBytes));
+    keyBytes += place.length;
     writeIfFull();
   }
 
@@ -50,11 +55,12 @@ final class Removals {
    */
   void addTombstone(byte[] tombstone) {
     tombstones.add(tombstone);
+    keyBytes += tombstone.length;
     writeIfFull();
   }
 
   private void writeIfFull() {
-    if (versions.size() + tombstones.size() >= BATCH_REMOVALS) {
+    if (versions.size() + tombstones.size() >= BATCH_REMOVALS || keyBytes >= BATCH_BYTES) {
       write();
     }
   }
@@ -74,6 +80,7 @@ final class Removals {
     }
     versions.clear();
     tombstones.clear();
+    keyBytes = 0;
   }
 
   private void writeVersions() {

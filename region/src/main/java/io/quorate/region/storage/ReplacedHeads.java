@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * no read, also if a crash loses the write itself: a version may be both in its head and in data.
  */
 final class ReplacedHeads {
+  /** Size of the keys from which their heads are read, however few they are. */
+  private static final int UNREAD_BYTES = 256 << 10;
 
   private final StoreDatabase database;
   private final StoredVersions stored;
@@ -31,6 +33,7 @@ final class ReplacedHeads {
   private final long maxBytes;
   private final Consumer<WriteBatchEncoder> writeAhead;
   private int bytes;
+  private int unreadBytes;
 
   private record Copy(Bytes key, Head head) {}
 
@@ -54,7 +57,8 @@ final class ReplacedHeads {
       replace(key, known);
     } else {
       unread.add(key);
-      if (unread.size() == StoredVersions.BATCH_KEYS) {
+      unreadBytes += key.length();
+      if (unread.size() == StoredVersions.BATCH_KEYS || unreadBytes >= UNREAD_BYTES) {
         read();
       }
     }
@@ -66,6 +70,7 @@ final class ReplacedHeads {
       replace(unread.get(i), heads.get(i));
     }
     unread.clear();
+    unreadBytes = 0;
   }
 
   private void replace(Bytes key, Head head) {

@@ -37,12 +37,9 @@ import org.rocksdb.WriteBatch;
  * Thread-safe.
  */
 public final class SharedStore implements AutoCloseable {
-  /** Heap of the remembered key count of one block. */
-  private static final int COUNTED_BLOCK_BYTES = 256;
-
-  /** Blocks whose key count all regions together remember. Others are counted each time. */
-  private static final long MAX_COUNTED_BLOCKS =
-      MemoryBudget.indexCacheBytes(Runtime.getRuntime().maxMemory()) / COUNTED_BLOCK_BYTES;
+  /** Heap for the key counts that all regions remember. Other blocks are counted each time. */
+  private static final long MAX_COUNTS_BYTES =
+      MemoryBudget.indexCacheBytes(Runtime.getRuntime().maxMemory());
 
   private final StoreDatabase database;
   private final NewestCache cache;
@@ -197,11 +194,11 @@ public final class SharedStore implements AutoCloseable {
 
   /** Returns whether the regions may remember the key count of another block. */
   boolean hasCapacityForCounts() {
-    int blocks = 0;
+    long bytes = 0;
     for (RegionStore region : opened.values()) {
-      blocks += region.summary().counts().size();
+      bytes += region.summary().counts().heapBytes();
     }
-    return blocks < MAX_COUNTED_BLOCKS;
+    return bytes < MAX_COUNTS_BYTES;
   }
 
   int countedBlockKeys() {

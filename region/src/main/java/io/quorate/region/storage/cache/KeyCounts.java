@@ -31,6 +31,8 @@ public final class KeyCounts {
   private static final int MAX_CHANGES = 1024;
   /** Blocks added up in one step, since apply waits meanwhile. */
   private static final int MAX_BLOCKS = 512;
+  /** Heap of a block without its borders. */
+  private static final int BLOCK_BYTES = 192;
 
   private static final class Block {
     final Bytes end;
@@ -85,6 +87,9 @@ public final class KeyCounts {
 
   @GuardedBy("this")
   private final TreeMap<Bytes, Block> blocks = new TreeMap<>();
+
+  @GuardedBy("this")
+  private long borderBytes;
   /** At most one for each thread that reads. */
   @GuardedBy("this")
   private final List<Measurement> open = new ArrayList<>();
@@ -108,6 +113,11 @@ public final class KeyCounts {
     return blocks.size();
   }
 
+  /** Returns the heap that the known blocks take. */
+  public synchronized long heapBytes() {
+    return (long) BLOCK_BYTES * size() + borderBytes;
+  }
+
   int blockKeys() {
     return blockKeys;
   }
@@ -116,6 +126,7 @@ public final class KeyCounts {
   public synchronized void reset(long newestRevision) {
     newest = Math.max(newest, newestRevision);
     blocks.clear();
+    borderBytes = 0;
     open.forEach(measurement -> measurement.valid = false);
   }
 
@@ -143,6 +154,7 @@ public final class KeyCounts {
       block.changedAt = Math.max(block.changedAt, change.revision());
       if (change.revision() <= block.measuredAt || block.keys > (long) MAX_GROWTH * blockKeys) {
         blocks.remove(at.getKey());
+        borderBytes -= at.getKey().length() + block.end.length();
       }
     }
     for (Measurement measurement : open) {
@@ -220,6 +232,7 @@ public final class KeyCounts {
         }
       }
       blocks.put(range.start(), block);
+      borderBytes += range.start().length() + end.length();
     }
     return true;
   }
