@@ -2,6 +2,7 @@ package io.quorate.model;
 
 import io.quorate.api.Internal;
 import io.quorate.proto.Envelope;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +13,12 @@ import java.util.Optional;
  */
 @Internal
 public final class Wire {
+  /**
+   * Size of the region borders that one error may carry. After a split, thousands of requests and
+   * watches get an error at once, and borders may be as long as keys.
+   */
+  private static final int ERROR_BORDER_BYTES = 4 << 10;
+
   private Wire() {}
 
   public static KeyRange range(io.quorate.proto.KeyRange range) {
@@ -129,14 +136,37 @@ public final class Wire {
     return regions.stream().map(Wire::region).toList();
   }
 
+  private static int borderBytes(RegionDescriptor region) {
+    return region.range().start().length() + region.range().end().length();
+  }
+
+  /** Prefers the last region, which is the one that returns the error. */
+  private static List<RegionDescriptor> fittingIntoError(List<RegionDescriptor> regions) {
+    List<RegionDescriptor> fitting = new ArrayList<>();
+    int left = ERROR_BORDER_BYTES;
+    for (int i = regions.size() - 1; i >= 0; i--) {
+      RegionDescriptor region = regions.get(i);
+      if (borderBytes(region) <= left) {
+        left -= borderBytes(region);
+        fitting.add(0, region);
+      }
+    }
+    return fitting;
+  }
+
+  /** Omits regions with long borders. The client then requests its route from PD. */
   public static io.quorate.proto.RegionError error(RegionError error) {
+    if (error instanceof RegionError.KeyOutOfRange out
+        && borderBytes(out.current()) > ERROR_BORDER_BYTES) {
+      return error(new RegionError.EpochMismatch(List.of(), "the key is outside of the region"));
+    }
     var message = io.quorate.proto.RegionError.newBuilder().setMessage(error.message());
     if (error instanceof RegionError.NotLeader notLeader) {
       var kind = message.getNotLeaderBuilder().setRegionId(notLeader.region().value());
       notLeader.leader().ifPresent(leader -> kind.setLeader(peer(leader)));
     } else if (error instanceof RegionError.EpochMismatch mismatch) {
       var kind = message.getEpochMismatchBuilder();
-      mismatch.current().forEach(region -> kind.addCurrent(region(region)));
+      fittingIntoError(mismatch.current()).forEach(region -> kind.addCurrent(region(region)));
     } else if (error instanceof RegionError.RegionNotFound notFound) {
       message.getRegionNotFoundBuilder().setRegionId(notFound.region().value());
     } else if (error instanceof RegionError.KeyOutOfRange out) {

@@ -33,6 +33,21 @@ class WireTest {
   }
 
   @Test
+  void anErrorOmitsRegionsWithLongBorders() {
+    RegionDescriptor wide = new RegionDescriptor(
+        new RegionId(8),
+        KeyRange.of(Bytes.utf8("m"), Bytes.utf8("n".repeat(5_000))),
+        REGION.epoch(),
+        REGION.peers());
+    assertThat(Wire.error(Wire.error(new RegionError.EpochMismatch(List.of(REGION, wide), "m"))))
+        .isEqualTo(new RegionError.EpochMismatch(List.of(REGION), "m"));
+    assertThat(Wire.error(Wire.error(new RegionError.KeyOutOfRange(wide, "m"))))
+        .isInstanceOfSatisfying(
+            RegionError.EpochMismatch.class,
+            error -> assertThat(error.current()).isEmpty());
+  }
+
+  @Test
   void descriptorsSurviveARoundTrip() {
     assertThat(Wire.region(Wire.region(REGION))).isEqualTo(REGION);
     StoreDescriptor store = new StoreDescriptor(

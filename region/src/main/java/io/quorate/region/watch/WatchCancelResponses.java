@@ -4,6 +4,7 @@ import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.command.Refusal;
+import java.util.function.Function;
 
 /** Builds the final response of a watch. Pure. */
 final class WatchCancelResponses {
@@ -16,7 +17,20 @@ final class WatchCancelResponses {
 
   /** The watch can continue elsewhere, or here later. */
   static WatchResponse moved(WatchSpec watcher, RegionError where) {
-    return to(watcher).setMoved(Wire.error(where)).build();
+    RegionError own = where instanceof RegionError.EpochMismatch mismatch
+        ? new RegionError.EpochMismatch(
+            mismatch.current().stream()
+                .filter(region -> region.range().overlaps(watcher.range()))
+                .toList(),
+            mismatch.message())
+        : where;
+    return to(watcher).setMoved(Wire.error(own)).build();
+  }
+
+  /** The same for many watches. Their responses share one copy of the error. */
+  static Function<WatchSpec, WatchResponse> allMoved(RegionError where) {
+    io.quorate.proto.RegionError shared = Wire.error(where);
+    return watcher -> to(watcher).setMoved(shared).build();
   }
 
   /** The next changes are already removed. Names the least revision that is still available. */

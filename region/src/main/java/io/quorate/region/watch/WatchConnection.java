@@ -46,8 +46,7 @@ public final class WatchConnection {
   private final Map<Long, Cursor> cursors = new ConcurrentSkipListMap<>();
 
   private final ConcurrentLinkedQueue<Cursor> scheduled = new ConcurrentLinkedQueue<>();
-  /** Final responses of watches that no region serves. */
-  private final ConcurrentLinkedQueue<WatchResponse> finalResponses = new ConcurrentLinkedQueue<>();
+  private final FinalResponseQueue finalResponses;
 
   private final WatchGroups groups = new WatchGroups(this::wake);
   private final AtomicInteger wakes = new AtomicInteger();
@@ -68,6 +67,7 @@ public final class WatchConnection {
     this.router = router;
     this.eventMemory = events.child(events.name(), limits.connectionBytes());
     this.watchMemory = sink.watchMemory();
+    this.finalResponses = new FinalResponseQueue(sink.responseMemory());
   }
 
   // ------------------------------------------------------------------ calls from the client
@@ -172,6 +172,7 @@ public final class WatchConnection {
       leave(cursor);
     }
     groups.close();
+    finalResponses.close();
   }
 
   private void leave(Cursor cursor) {
@@ -220,10 +221,7 @@ public final class WatchConnection {
 
   void onRejected(Cursor cursor, RegionError error) {
     if (remove(cursor)) {
-      sendFinal(WatchResponse.newBuilder()
-          .setWatchId(cursor.spec().id())
-          .setMoved(Wire.error(error))
-          .build());
+      sendFinal(WatchCancelResponses.moved(cursor.spec(), error));
     }
   }
 
@@ -240,8 +238,11 @@ public final class WatchConnection {
   }
 
   private void sendFinal(WatchResponse message) {
-    finalResponses.add(message);
-    wake();
+    if (finalResponses.offer(message)) {
+      wake();
+    } else {
+      sink.onOverflow();
+    }
   }
 
   // ------------------------------------------------------------------ sending

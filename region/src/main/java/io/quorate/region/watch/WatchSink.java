@@ -27,4 +27,12 @@ public interface WatchSink {
   default MemoryPool watchMemory() {
     return MemoryPool.unlimited("watches");
   }
+
+  /** Returns the pool for refusals and cancellations that wait until the stream is ready. */
+  default MemoryPool responseMemory() {
+    return MemoryPool.unlimited("responses");
+  }
+
+  /** Called on any thread if {@link #responseMemory} is used up. The stream must end. */
+  default void onOverflow() {}
 }

@@ -133,7 +133,7 @@ final class WatcherSet {
 
   /** Ends the selected watches and names the region that serves them now. */
   void end(Predicate<Cursor> which, RegionError where) {
-    end(which, watcher -> WatchCancelResponses.moved(watcher, where));
+    end(which, WatchCancelResponses.allMoved(where));
   }
 
   /** @param least revision at which a watch can start */

@@ -57,6 +57,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private final Consumer<WatchStream> onEnd;
   private final WatchConnection connection;
   private final MemoryPool watchMemory;
+  private final MemoryPool responseMemory;
   private final UnwrittenEvents unwritten;
   private final AtomicBoolean ended = new AtomicBoolean();
   private boolean known;
@@ -88,6 +89,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     this.mapping = new MessageMapping(scope.keys());
     this.onEnd = onEnd;
     this.watchMemory = memory.pool(RequestMemory.State.REGION_WATCHES);
+    this.responseMemory = memory.pool(RequestMemory.State.OPEN_CALLS);
     this.connection = scope.regions().apply(this);
     this.unwritten =
         new UnwrittenEvents(memory, call::isReady, ClientConnection.closer(), connection::wake);
@@ -117,6 +119,9 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
    */
   private void execute(WatchRequest request, Function<KeyRange, Optional<String>> refusal) {
     for (WatchCreate create : request.getCreatesList()) {
+      if (ended.get()) {
+        return;
+      }
       Optional<String> denied = refusal.apply(Wire.range(create.getRange()));
       if (denied.isPresent()) {
         connection.refuse(create.getWatchId(), RefusalCode.PERMISSION_DENIED, denied.get());
@@ -163,6 +168,17 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   @Override
   public MemoryPool watchMemory() {
     return watchMemory;
+  }
+
+  @Override
+  public MemoryPool responseMemory() {
+    return responseMemory;
+  }
+
+  @Override
+  public void onOverflow() {
+    end(Status.RESOURCE_EXHAUSTED.withDescription(
+        "too many responses to this stream's watches are unread; open a new stream"));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.quorate.client.BlockingWatch;
+import io.quorate.client.DeleteOptions;
 import io.quorate.client.placement.RegionSpread;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.memory.MemoryBudget.Role;
@@ -29,6 +30,7 @@ import io.quorate.proto.RequestBatch;
 import io.quorate.proto.Response;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
+import io.quorate.proto.WatchServiceGrpc;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrpc;
@@ -245,6 +247,43 @@ final class StateLoads {
     check.at(watches.size() + " watches of the SDK");
   }
 
+  /** Watches of the SDK's protocol that are refused, on a stream that reads no response. */
+  void unreadSdkRefusals() throws Exception {
+    var request = io.quorate.proto.WatchRequest.newBuilder();
+    request
+        .getEnvelopeBuilder()
+        .setClusterId(tenant.client.placement().clusterId())
+        .setProtocolVersion(Protocol.VERSION);
+    IntStream.rangeClosed(1, 1_000).forEach(id -> request.addCreatesBuilder().setWatchId(id));
+    Channel channel = tenant.connectToSharedPort();
+    ClientCall<Message, ?> stream = MeasuredTenant.start(
+        channel, WatchServiceGrpc.getWatchMethod(), Collections.nCopies(300, request.build()));
+    await().atMost(TIMEOUT).until(stream::isReady);
+    MeasuredTenant.flush(channel);
+    check.at("unread refusals of the SDK's watches");
+  }
+
+  /** A split moves all watches at once, to regions with long borders. They must continue. */
+  void movedWatches() throws Exception {
+    Bytes key = Bytes.utf8("07y");
+    List<BlockingWatch> watches = IntStream.range(0, 8_000)
+        .mapToObj(i ->
+            tenant.own(tenant.client.blocking().watch(KeyRange.single(key), WatchOptions.DEFAULT)))
+        .toList();
+    splitAt(longSplitKeys(16));
+    tenant.client.blocking().put(key, Bytes.EMPTY);
+    for (BlockingWatch watch : watches) {
+      assertThat(watch.poll(TIMEOUT).orElseThrow().events()).hasSize(1);
+    }
+    check.at("moved watches");
+  }
+
+  private static List<Bytes> longSplitKeys(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> Bytes.utf8("%02d".formatted(i) + LONG))
+        .toList();
+  }
+
   private void addLargeRole(int permissions) {
     tenant.call("Auth/RoleAdd", "name: 'sites'").join();
     each(
@@ -384,9 +423,7 @@ final class StateLoads {
   }
 
   void regions() throws Exception {
-    splitAt(IntStream.range(0, 48)
-        .mapToObj(i -> Bytes.utf8("%02d".formatted(i) + LONG))
-        .toList());
+    splitAt(longSplitKeys(48));
     each(48, i -> tenant.call("KV/Put", "key: '%02dy'".formatted(i)));
     check.at("regions with long borders");
   }
@@ -435,6 +472,17 @@ final class StateLoads {
     each(
         500, i -> tenant.client.placement().history().hold(i + text, text, 0, Duration.ofHours(1)));
     check.at("barriers");
+  }
+
+  /** Their deletion and their garbage collection must not hold them all at once. */
+  void deletedLongKeys() throws Exception {
+    for (int i = 0; i < 250; i++) {
+      tenant.client.blocking().put(Bytes.utf8("%03d".formatted(i) + LONG.repeat(20)), Bytes.EMPTY);
+    }
+    tenant.client.blocking().deleteRange(KeyRange.ALL, DeleteOptions.DEFAULT);
+    long last = tenant.client.blocking().put(Bytes.utf8("last"), Bytes.EMPTY).revision();
+    tenant.client.compactAndRemove(last, TIMEOUT).join();
+    check.at("deleted long keys");
   }
 
   /** The scan that measures them must fit into the heap, also right after a start. */

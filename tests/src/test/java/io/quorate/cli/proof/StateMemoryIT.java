@@ -85,6 +85,8 @@ class StateMemoryIT {
         new Row("unread keep-alives", true, false, StateLoads::unreadKeepAlives),
         new Row("JSON watches", true, true, StateLoads::jsonWatches),
         new Row("SDK watches", false, true, StateLoads::sdkWatches),
+        new Row("unread SDK refusals", true, false, StateLoads::unreadSdkRefusals),
+        new Row("moved watches", false, false, StateLoads::movedWatches),
         new Row("changes of users", true, false, StateLoads::watchesBetweenChangesOfUsers),
         new Row("users", false, true, StateLoads::usersAndRoles),
         new Row("locks", true, true, StateLoads::locks),
@@ -92,6 +94,7 @@ class StateMemoryIT {
         new Row("namespaces", false, false, StateLoads::namespaces),
         new Row("barriers", false, false, StateLoads::barriers),
         new Row("leases", true, true, StateLoads::leases),
+        new Row("deleted long keys", true, false, StateLoads::deletedLongKeys),
         new Row("long keys", false, false, StateLoads::longKeys));
     Stream<Row> calls = EtcdSamples.services().stream()
         .map(service -> new Row(
