@@ -45,6 +45,12 @@ public final class GcLoop implements AutoCloseable {
    */
   private static final int IDLE_REPLICAS_PER_TICK = 50;
 
+  /**
+   * Time after which a tick begins no further round of steps. Records with long keys are slow, and
+   * new regions cannot split until this thread has counted them.
+   */
+  private static final long MAX_TICK_NANOS = 1_000_000_000;
+
   /** Garbage of a region that is not worth a compaction even on a full disk. */
   private static final int LITTLE_BYTES = 1 << 20;
 
@@ -228,8 +234,9 @@ public final class GcLoop implements AutoCloseable {
       pauseAfterStep(began);
     }
     proposeGcSafePoints(all, targets);
+    long end = System.nanoTime() + MAX_TICK_NANOS;
     boolean worked = true;
-    while (records > 0 && worked && !closing) {
+    while (records > 0 && worked && !closing && System.nanoTime() - end < 0) {
       worked = false;
       for (GcReplica region : all) {
         if (records > 0 && !closing && served.add(region.descriptor().id())) {
