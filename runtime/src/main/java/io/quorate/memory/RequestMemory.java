@@ -197,12 +197,15 @@ public final class RequestMemory {
     MemoryPool lasting =
         besideLocks.child("watches and leases", besideLocks.limit() - eighth / 4 * 3);
     MemoryPool watches = lasting.child("watches", lasting.limit() - eighth / 4);
+    // A watch of etcd's API is confirmed first, and then needs half as much again for its region's
+    // watch. Without that memory it would stay silent.
+    long etcdWatches = watches.limit() / 32 * 21;
 
     for (State kind : State.values()) {
       states.put(
           kind,
           switch (kind) {
-            case ETCD_WATCHES -> watches.child(kind.label(), bytes);
+            case ETCD_WATCHES -> watches.child(kind.label(), Math.min(bytes, etcdWatches));
             case REGION_WATCHES -> watches.child(kind.label(), bytes / 4 * 3);
             case LEASES -> lasting.child(kind.label(), 6 * eighth);
             case LOCKS -> state.child(kind.label(), 2 * MemoryBudget.lockBytes(heap));

@@ -30,8 +30,10 @@ class RequestMemoryTest {
 
   @Test
   void allKindsOfStateTogetherStayWithinTheirLimitAndEachGetsSome() {
-    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(STATE / 16 * 13);
-    assertThat(fill(memory.pool(State.REGION_WATCHES))).isZero();
+    long ofEtcd = fill(memory.pool(State.ETCD_WATCHES));
+    long ofRegions = fill(memory.pool(State.REGION_WATCHES));
+    assertThat(ofEtcd + ofRegions).isEqualTo(STATE / 16 * 13);
+    assertThat(ofRegions).isBetween(ofEtcd / 2, ofEtcd);
     assertThat(fill(memory.pool(State.LEASES))).isEqualTo(STATE / 32);
     assertThat(fill(memory.pool(State.OPEN_CALLS))).isEqualTo(STATE / 32 * 3);
     assertThat(fill(memory.pool(State.LOCKS))).isEqualTo(STATE / 16);

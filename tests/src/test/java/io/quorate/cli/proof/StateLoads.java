@@ -69,6 +69,32 @@ final class StateLoads {
     void at(String moment) throws Exception;
   }
 
+  /** Counts the responses of a stream of etcd's watches. A refused watch counts as created too. */
+  private static final class WatchCounts implements StreamObserver<WatchResponse> {
+    final AtomicInteger created = new AtomicInteger();
+    final AtomicInteger cancelled = new AtomicInteger();
+    final AtomicInteger events = new AtomicInteger();
+    final Set<String> refusals = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public void onNext(WatchResponse response) {
+      if (response.getCanceled()) {
+        cancelled.incrementAndGet();
+        refusals.add(response.getCancelReason());
+      }
+      created.addAndGet(response.getCreated() ? 1 : 0);
+      events.addAndGet(response.getEventsCount());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      refusals.add(failure.toString());
+    }
+
+    @Override
+    public void onCompleted() {}
+  }
+
   private final MeasuredTenant tenant;
   private final Check check;
 
@@ -124,27 +150,8 @@ final class StateLoads {
   /** Creates watches of keys and of prefixes on one stream. None may be refused. */
   void watches(int count, boolean ofTenant) throws Exception {
     Channel channel = ofTenant ? tenant.connect() : tenant.connectAsNeighbour();
-    AtomicInteger created = new AtomicInteger();
-    AtomicInteger events = new AtomicInteger();
-    Set<String> refusals = ConcurrentHashMap.newKeySet();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {
-      @Override
-      public void onNext(WatchResponse response) {
-        if (response.getCanceled()) {
-          refusals.add(response.getCancelReason());
-        }
-        created.addAndGet(response.getCreated() ? 1 : 0);
-        events.addAndGet(response.getEventsCount());
-      }
-
-      @Override
-      public void onError(Throwable failure) {
-        refusals.add(failure.toString());
-      }
-
-      @Override
-      public void onCompleted() {}
-    });
+    WatchCounts counts = new WatchCounts();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(counts);
     for (int i = 0; i < count; i++) {
       WatchRequest.Builder request = WatchRequest.newBuilder();
       request
@@ -154,15 +161,38 @@ final class StateLoads {
 
       stream.onNext(request.build());
     }
-    await().atMost(TIMEOUT).until(() -> created.get() == count || !refusals.isEmpty());
-    assertThat(refusals).isEmpty();
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> counts.created.get() == count || !counts.refusals.isEmpty());
+    assertThat(counts.refusals).isEmpty();
     int step = 25;
     each(
         count / step,
         i -> MeasuredTenant.call(channel, "KV/Put", "key: '/devices/%05d/'".formatted(i * step)));
 
-    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events).hasValue(count / step));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(counts.events)
+            .as("events; ended watches: %s", counts.refusals)
+            .hasValue(count / step));
     check.at(count + " watches");
+  }
+
+  /** A burst of more watches than fit. Each one that is accepted must get its event. */
+  void tooManyWatches() throws Exception {
+    int count = 14_000;
+    Channel channel = tenant.connectAsNeighbour();
+    WatchCounts counts = new WatchCounts();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(counts);
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("config"));
+    Collections.nCopies(count, request.build()).forEach(stream::onNext);
+    await().atMost(TIMEOUT).until(() -> counts.created.get() == count);
+    int accepted = count - counts.cancelled.get();
+    assertThat(accepted).isStrictlyBetween(count / 2, count);
+    MeasuredTenant.call(channel, "KV/Put", "key: 'config'").join();
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(counts.events).hasValue(accepted));
+    check.at(accepted + " watches");
   }
 
   /** Refused watches leave only their responses. */

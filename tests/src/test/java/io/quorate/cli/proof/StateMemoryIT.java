@@ -80,6 +80,7 @@ class StateMemoryIT {
         new Row("connections", true, true, StateLoads::connections),
         new Row("streams", true, true, StateLoads::streams),
         new Row("watches", true, true, loads -> loads.watches(4_000, /* ofTenant= */ true)),
+        new Row("too many watches", false, true, StateLoads::tooManyWatches),
         new Row("unread creations", true, false, StateLoads::unreadCreations),
         new Row("unread gets", true, false, StateLoads::unreadGets),
         new Row("unread keep-alives", true, false, StateLoads::unreadKeepAlives),
