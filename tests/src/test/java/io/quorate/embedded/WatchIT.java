@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -245,6 +246,12 @@ class WatchIT {
       }
       resumes.incrementAndGet();
     }
+  }
+
+  /** After a failure they would spin, and take the processors from the other tests. */
+  @AfterEach
+  void stopWriters() {
+    over.set(true);
   }
 
   private static Bytes key(int number) {
