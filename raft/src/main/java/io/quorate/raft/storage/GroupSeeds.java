@@ -5,6 +5,7 @@ import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
@@ -94,16 +95,17 @@ public final class GroupSeeds {
     if (segments != null) {
       segments.log().prepareDelete(group.value());
     }
+    byte[] start = RaftKeys.start(group);
     byte[] end = RaftKeys.end(group);
-    try (RocksIterator records = database.db().newIterator(database.raftFamily())) {
-      batch.deleteRange(database.logFamily(), RaftKeys.start(group), end);
-      records.seek(RaftKeys.start(group));
-      while (database.isThere(records) && RaftKeys.getLong(records.key(), 0) == group.value()) {
-        byte[] key = records.key();
-        if (!keepsVotes || key[RaftKeys.GROUP_BYTES] != RaftKeys.HARD_STATE) {
-          batch.delete(database.raftFamily(), key);
-        }
-        records.next();
+    // Ranges also cover the records of a truncation that a crash undoes.
+    try {
+      batch.deleteRange(database.logFamily(), start, end);
+      if (keepsVotes) {
+        byte[] votes = RaftKeys.raft(group, RaftKeys.HARD_STATE);
+        batch.deleteRange(database.raftFamily(), start, votes);
+        batch.deleteRange(database.raftFamily(), Arrays.copyOf(votes, votes.length + 1), end);
+      } else {
+        batch.deleteRange(database.raftFamily(), start, end);
       }
     } catch (RocksDBException e) {
       throw new DiskFailedException("group=" + group + " could not be deleted", e);

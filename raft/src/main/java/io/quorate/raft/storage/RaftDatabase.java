@@ -511,7 +511,7 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   private void runFlush(NativeAction action) {
-    run("flush failed", operations.beginFlush(), action);
+    LongWait.run(() -> run("flush failed", operations.beginFlush(), action));
   }
 
   private void run(String failed, DiskOperations.Operation watched, NativeAction action) {

@@ -2,12 +2,16 @@ package io.quorate.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.raft.GroupId;
+import io.quorate.raft.mailbox.MailboxPool;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +106,51 @@ class WalBypassTest {
     }
 
     assertThat(database.bypass().suspensions()).isEqualTo(1);
+  }
+
+  @Test
+  void waitForAFlushLeavesAThreadForOtherGroups() throws Exception {
+    MailboxPool pool = new MailboxPool("test-", 1);
+    database.db().pauseBackgroundWork();
+    try {
+      CompletableFuture<Void> flush = CompletableFuture.runAsync(database::flush, pool);
+      await()
+          .until(
+              () -> database.db().getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0);
+
+      assertThat(CompletableFuture.runAsync(() -> {}, pool)).succeedsWithin(Duration.ofSeconds(20));
+      assertThat(flush).isNotDone();
+    } finally {
+      database.db().continueBackgroundWork();
+      assertThat(pool.close(Duration.ofSeconds(20))).isTrue();
+    }
+  }
+
+  @Test
+  void lostTruncationBringsBackNothingOfADeletedGroup() throws Exception {
+    GroupId deleted = new GroupId(2);
+    SharedLogStorage log = LogFixture.log(database, deleted.value());
+    assertThat(log.appendEntry(LogFixture.data(1, 1))).isTrue();
+    assertThat(log.appendEntry(LogFixture.configuration(2, 1, 3, false))).isTrue();
+    assertThat(log.appendEntry(LogFixture.data(3, 1))).isTrue();
+    // A new log and its first truncation suspend the bypass.
+    assertThat(log.truncatePrefix(2)).isTrue();
+    apply(5);
+    assertThat(log.truncatePrefix(3)).isTrue();
+    log.shutdown();
+    try (WriteBatch batch = new WriteBatch()) {
+      new GroupSeeds(database).delete(batch, deleted);
+      database.writeIndependent(batch);
+    }
+    database.syncWal();
+
+    Path image = directory.resolve("image");
+    LogFixture.copy(database, image);
+    try (RaftDatabase restarted = ReplayedGroup.openDatabase(image, 0)) {
+      assertThat(new ReplayedGroup(restarted, 1).applied()).isLessThan(group.applied());
+      assertThat(restarted.get(restarted.raftFamily(), RaftKeys.configuration(deleted, 2)))
+          .isEmpty();
+    }
   }
 
   @Test
