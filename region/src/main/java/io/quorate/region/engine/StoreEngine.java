@@ -319,6 +319,15 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   /**
+   * Runs a task that destroys the region's replica later, when it need not wait for a flush under
+   * the engine's lock. Drops the task if there is no such replica, or if another one is queued for
+   * it. Does not block.
+   */
+  public void queueRemoval(RegionId region, Runnable removal) {
+    life.queueRemoval(region, removal);
+  }
+
+  /**
    * Destroys a replica that its region no longer lists, with all its data. A tombstone prevents its
    * recreation.
    *

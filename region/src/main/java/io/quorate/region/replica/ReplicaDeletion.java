@@ -30,9 +30,11 @@ record ReplicaDeletion(SharedStore store, RaftDatabase database, RaftHost raft) 
           .ifPresent(half -> new SnapshotInstaller(store, database).wipe(batch, region, half));
       store.destroy(batch, region, range, tombstone);
       raft.delete(batch, new GroupId(region.value()));
-      // The batch deletes some records one by one. A crash must not bring back others that
-      // replayable writes have deleted.
-      database.flushReplayable();
+      if (!store.isFlushed(region)) {
+        // The batch deletes the index entries of leases one by one. A crash must not bring back
+        // others that the replica has deleted before.
+        database.flushReplayable();
+      }
       database.writeIndependent(batch);
     }
   }

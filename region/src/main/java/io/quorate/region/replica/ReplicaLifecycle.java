@@ -80,6 +80,7 @@ public final class ReplicaLifecycle
   private final Engine engine;
   private final Object lock;
   private final ReplicaDeletion deletion;
+  private final RemovalQueue removals;
 
   /** The replicas with a running log, including empty ones. Changed under the lock. */
   private final Map<RegionId, Running> running = new ConcurrentHashMap<>();
@@ -127,6 +128,7 @@ public final class ReplicaLifecycle
     this.raft = raft;
     this.store = store;
     this.deletion = new ReplicaDeletion(store, database, raft);
+    this.removals = new RemovalQueue(self, store, database);
     this.corruptReplicas = new DamagedReplicas(store, database, deletion);
     this.claims = new RangeClaims(store);
 
@@ -305,14 +307,16 @@ public final class ReplicaLifecycle
 
   /** Runs the task later under the lock, unless the replica has ended or was replaced by then. */
   private void whileHere(ReplicaStateMachine machine, Consumer<Running> task) {
-    later(() -> {
-      synchronized (lock) {
-        Running here = running.get(machine.region());
-        if (engine.running() && here != null && here.machine() == machine) {
-          task.accept(here);
-        }
+    later(() -> runIfHere(machine, task));
+  }
+
+  private void runIfHere(ReplicaStateMachine machine, Consumer<Running> task) {
+    synchronized (lock) {
+      Running here = running.get(machine.region());
+      if (engine.running() && here != null && here.machine() == machine) {
+        task.accept(here);
       }
-    });
+    }
   }
 
   /**
@@ -398,7 +402,15 @@ public final class ReplicaLifecycle
 
   @Override
   public void removed(ReplicaStateMachine machine, long membership) {
-    whileHere(machine, leaving -> destroy(leaving, membership));
+    removals.add(
+        machine.region(), () -> runIfHere(machine, leaving -> destroy(leaving, membership)));
+  }
+
+  /** See {@link RemovalQueue#add}. Does nothing if the region has no replica here. Thread-safe. */
+  public void queueRemoval(RegionId region, Runnable removal) {
+    if (has(region)) {
+      removals.add(region, removal);
+    }
   }
 
   /**
@@ -513,6 +525,7 @@ public final class ReplicaLifecycle
   /** Must be called before the Raft host is closed, without the engine's lock. */
   @Override
   public void close() {
+    removals.close();
     if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
       LOG.warn("replica task is still running: store={}", self);
     }

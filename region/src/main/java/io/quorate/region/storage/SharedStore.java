@@ -17,6 +17,7 @@ import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -276,6 +277,16 @@ public final class SharedStore implements AutoCloseable {
       record(batch, region, replica, ReplicaRecord.State.REMOVED);
       database.writeReplayable(batch);
     }
+  }
+
+  /**
+   * Returns true only if nothing that the region's replica has applied depends on a further flush.
+   */
+  public boolean isFlushed(RegionId region) {
+    // A flush is atomic, and each apply writes its position.
+    byte[] applied = database.readMeta(RegionMeta.APPLIED, region);
+    return (applied == null || !RegionMeta.isUnfinished(applied))
+        && Arrays.equals(applied, database.readFlushedMeta(RegionMeta.APPLIED, region));
   }
 
   /**

@@ -9,9 +9,11 @@ import static io.quorate.region.replica.ReplicaLifecycleTest.make;
 import static io.quorate.region.replica.ReplicaLifecycleTest.put;
 import static io.quorate.region.replica.ReplicaLifecycleTest.raft;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionId;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.host.RaftHost;
@@ -22,20 +24,31 @@ import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.TestStore;
 import io.quorate.region.storage.Tombstone;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.WriteBatch;
 
 /** Interrupts the steps of a move on a store whose applied data bypass the write-ahead log. */
 class MoveCrashTest {
   private static final ReplicaId OTHER = new ReplicaId(2, 8);
+  private static final RegionId NEIGHBOUR = new RegionId(8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir
   Path directory;
@@ -98,6 +111,80 @@ class MoveCrashTest {
     disk.database().syncWal();
     afterKill(removed);
     assertThat(raft.hasState(GROUP)).isFalse();
+  }
+
+  @Test
+  void deletionFlushesOnlyWhatItsOwnReplicaHasApplied() throws Exception {
+    RegionStore region = make(disk, raft);
+    RegionStore neighbour = disk.store().opened(NEIGHBOUR).orElseThrow();
+    put(region, 3, "l");
+    assertThat(disk.store().isFlushed(REGION)).isFalse();
+    disk.database().flush();
+    put(neighbour, 3, "r");
+
+    destroy();
+
+    afterKill(found -> {
+      assertThat(found.store().has(REGION)).isFalse();
+      assertThat(found.store().open(NEIGHBOUR).appliedIndex()).isEqualTo(2);
+      assertThat(data(found)).isEqualTo(1);
+    });
+  }
+
+  @Test
+  void killAfterADeletionBringsBackNoKeyOfALease() throws Exception {
+    RegionStore region = make(disk, raft);
+    byte[] entry = LeaseColumnFamily.key(5, Bytes.utf8("k"));
+    ColumnFamilyHandle leases = disk.database().family(StoreDatabase.LEASE);
+    try (WriteBatch attach = new WriteBatch();
+        WriteBatch detach = new WriteBatch()) {
+      attach.put(leases, entry, new byte[0]);
+      disk.database().writeReplayable(attach);
+      disk.database().flush();
+      detach.delete(leases, entry);
+      disk.database().writeReplayable(detach);
+    }
+    put(region, 3, "k");
+
+    destroy();
+
+    afterKill(
+        found -> assertThat(found.families().read(StoreDatabase.LEASE, entry)).isNull());
+  }
+
+  private void destroy() {
+    new ReplicaDeletion(disk.store(), disk.database(), raft)
+        .destroy(REGION, Optional.of(RANGE), new Tombstone(SELF.replica(), 2));
+    disk.database().syncWal();
+  }
+
+  @Test
+  void removalThatWaitsForAFlushDelaysNoOtherReplica() throws Exception {
+    RegionStore region = make(disk, raft);
+    RocksDB db = disk.database().db();
+    try (ReplicaLifecycle life = ReplicaLifecycleTest.life(
+        disk,
+        raft,
+        new ReplicaLifecycleTest.Recorder(new AtomicReference<>(), new AtomicInteger()))) {
+      life.start(region);
+      put(region, 3, "l");
+      db.pauseBackgroundWork();
+      try {
+        life.removed(life.machine(REGION).orElseThrow(), 2);
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> db.getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0);
+
+        assertThat(CompletableFuture.supplyAsync(() -> life.destroy(new RegionId(99), 1, 1)))
+            .as("a call that needs the engine's lock")
+            .succeedsWithin(TIMEOUT);
+        assertThat(disk.store().has(REGION)).isTrue();
+      } finally {
+        db.continueBackgroundWork();
+      }
+      await().atMost(TIMEOUT).until(() -> disk.store().hasTombstone(REGION));
+    }
+    afterKill(found -> assertThat(data(found)).isEqualTo(1));
   }
 
   @Test

@@ -42,7 +42,7 @@ public final class PlacementCommandLoop implements AutoCloseable {
   private final Runnable onDone;
   private final ThreadPoolExecutor executor;
 
-  /** @param onDone called after the commands of one heartbeat response are done */
+  /** @param onDone called after the commands of one heartbeat response, and after each removal */
   public PlacementCommandLoop(
       StoreId self,
       StoreEngine engine,
@@ -72,7 +72,10 @@ public final class PlacementCommandLoop implements AutoCloseable {
     try {
       executor.execute(() -> {
         orders.forEach(this::execute);
-        onDone.run();
+        // A removal is only queued. PD would answer each heartbeat with the same command.
+        if (!orders.stream().allMatch(PlacementCommand::hasDestroy)) {
+          onDone.run();
+        }
       });
     } catch (RejectedExecutionException e) {
       LOG.debug("PD commands dropped, earlier ones are still running: commands={}", orders.size());
@@ -159,11 +162,14 @@ public final class PlacementCommandLoop implements AutoCloseable {
 
   private void destroy(PlacementCommand.DestroyReplica order) {
     RegionId region = new RegionId(order.getRegionId());
-    if (order.getMerged()) {
-      engine.destroyMerged(region, order.getReplicaId());
-    } else {
-      engine.destroy(region, order.getReplicaId(), order.getEpoch().getMembership());
-    }
+    engine.queueRemoval(region, () -> {
+      boolean gone = order.getMerged()
+          ? engine.destroyMerged(region, order.getReplicaId())
+          : engine.destroy(region, order.getReplicaId(), order.getEpoch().getMembership());
+      if (gone) {
+        onDone.run();
+      }
+    });
   }
 
   private void split(PlacementCommand.SplitRegion order) {

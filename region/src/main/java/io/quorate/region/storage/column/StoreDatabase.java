@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -106,6 +107,15 @@ public final class StoreDatabase {
   /** Returns the blob files of a store that {@link #hasVersionsInPlace}. */
   public BlobFiles blobs() {
     return Objects.requireNonNull(blobs, "the layout has no blob files");
+  }
+
+  /** Reads a meta record without the memtables, if any write has bypassed the write-ahead log. */
+  public byte @Nullable [] readFlushedMeta(byte kind, RegionId region) {
+    try (ReadOptions flushed = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+      return db.get(meta, flushed, RegionMeta.key(kind, region));
+    } catch (RocksDBException e) {
+      throw readFailed("reading meta of region " + region, e);
+    }
   }
 
   /** Deletes all meta records of the region except its tombstone. */
