@@ -109,6 +109,12 @@ public sealed interface Step {
           .toList();
     }
 
+    /** The leader first sends the learner the rest of the log, whose entries may be large. */
+    @Override
+    public boolean isSlow() {
+      return true;
+    }
+
     @Override
     public String toString() {
       return "promote s" + store;

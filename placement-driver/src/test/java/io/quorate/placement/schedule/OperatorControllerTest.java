@@ -219,6 +219,22 @@ class OperatorControllerTest {
   }
 
   @Test
+  void promotionHasTheTimeToCatchUp() {
+    RegionInfo added = region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER);
+    admit(move, start, 0);
+    assertThat(onMessage(added, 0)).contains("PROMOTE");
+
+    operatorController.tick(
+        operatorController.running(),
+        id -> Optional.of(added),
+        store -> false,
+        store -> false,
+        9 * 60 * SECOND);
+
+    assertThat(operatorController.running()).hasSize(1);
+  }
+
+  @Test
   void abandonedTargetOrRemovedRegionEndsTheOperator() {
     admit(move, start, 0);
     operatorController.tick(
