@@ -67,7 +67,12 @@ public final class BackgroundBudget {
 
   /** Returns the size of a step that takes as long as the given one on a whole processor. */
   public int stepSize(int size, long now) {
-    return (int) Math.ceil(size * Math.min(1, share.processors(now).orElse(1)));
+    return (int) Math.ceil(size * runningShare(now));
+  }
+
+  /** Returns the share of the time in which the quota lets one busy thread run. */
+  private double runningShare(long now) {
+    return Math.min(1, share.processors(now).orElse(1));
   }
 
   /** Records a request of a client. */
@@ -107,7 +112,9 @@ public final class BackgroundBudget {
    * @return nanoseconds to pause before the next step
    */
   public long pauseAfter(long stepNanos, long now) {
-    return Math.max(share.pauseAfter(stepNanos, now), pauseForClients(stepNanos, now));
+    // The time for which a quota has stopped the process was no work.
+    long workNanos = (long) ((double) stepNanos * runningShare(now));
+    return Math.max(share.pauseAfter(stepNanos, now), pauseForClients(workNanos, now));
   }
 
   private synchronized long pauseForClients(long stepNanos, long now) {

@@ -67,6 +67,17 @@ class QuotaShareTest {
   }
 
   @Test
+  void theTimeInWhichTheProcessWasStoppedCausesNoPause() {
+    quota = OptionalDouble.of(0.1);
+    BackgroundBudget budget = new BackgroundBudget(share);
+    budget.onRequest(0);
+    budget.onQueueing(0);
+    threadNanos = MILLI;
+
+    assertThat(budget.pauseAfter(100 * MILLI, 0)).isEqualTo(40 * MILLI);
+  }
+
+  @Test
   void aQuotaThatIsSetLaterShortensStepsAndAddsPauses() {
     BackgroundBudget budget = new BackgroundBudget(share);
     assertThat(budget.pauseAfter(10 * MILLI, 0)).isZero();
