@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.quorate.raft.GroupId;
+import io.quorate.raft.LogEntry;
 import io.quorate.raft.LogListener;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
@@ -26,6 +27,7 @@ import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.SharedLogStorage;
 import io.quorate.raft.storage.SharedMetaStorage;
 import io.quorate.raft.storage.SnapshotMetadata;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
@@ -62,6 +64,7 @@ final class Group implements GroupMachine.Events {
   private final CampaignTrigger campaignTrigger;
   private final LogTruncator logTruncator;
   private final UnappliedEntries unapplied;
+  private final UnsyncedEntries unsynced;
   private final Proposals proposals;
   private final Followers followers;
   private final GroupTimeouts timeouts;
@@ -105,6 +108,7 @@ final class Group implements GroupMachine.Events {
         self, host.peers(), machine, () -> host.elections().execute(node::watchLeader));
     this.requests = new GroupRequests(this, node, meta, host);
     this.unapplied = new UnappliedEntries(host.entries());
+    this.unsynced = new UnsyncedEntries(host.unsynced(), storage::syncedIndex);
     this.proposals = new Proposals(
         host.config().maxPendingProposals(),
         host.entries(),
@@ -121,6 +125,7 @@ final class Group implements GroupMachine.Events {
   /** Starts the node. Throws an exception with the reason if this fails. */
   void start() {
     storage.onDamage(this::onCorrupt);
+    storage.onAppended(unsynced::onSynced);
     storage.onFailedRead(followers::releaseLocks);
     GroupStages stages = new GroupStages(host.loops(), storage, machine);
     timers.whileStarting(() -> stages.whileStarting(this::initNode));
@@ -192,6 +197,11 @@ final class Group implements GroupMachine.Events {
     memberships.report(logManager, index - 1);
   }
 
+  @Override
+  public void applied(List<LogEntry> entries) {
+    unsynced.onApplied(entries);
+  }
+
   /**
    * Called by the apply stage after a snapshot has replaced the state. jraft does not notify its
    * listeners about this.
@@ -230,6 +240,7 @@ final class Group implements GroupMachine.Events {
     end(reason);
     proposals.end(reason);
     unapplied.end();
+    unsynced.end();
     return isDown;
   }
 
@@ -302,6 +313,10 @@ final class Group implements GroupMachine.Events {
 
   UnappliedEntries unapplied() {
     return unapplied;
+  }
+
+  UnsyncedEntries unsynced() {
+    return unsynced;
   }
 
   ReadIndexService readIndexService() {

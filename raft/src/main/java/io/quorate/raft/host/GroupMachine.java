@@ -49,6 +49,9 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
      */
     void applying(long index);
 
+    /** Called before the proposals of these entries are completed. */
+    void applied(List<LogEntry> entries);
+
     /** Returns the term in which this replica was the leader; 0 if it was not. */
     long notLeading();
 
@@ -210,6 +213,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
       }
       throw e;
     }
+    events.applied(batch);
     metrics.applied(batch.size(), System.nanoTime() - startedAt);
     for (int i = 0; i < responses.size(); i++) {
       Proposal<R> proposal = proposals.get(i);

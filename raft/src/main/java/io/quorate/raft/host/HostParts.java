@@ -31,6 +31,7 @@ final class HostParts {
   private final StoreLiveness liveness;
   private final RaftMetrics metrics;
   private final MemoryPool entries;
+  private final UnsyncedEntries.Totals unsynced;
   private final AtomicInteger pendingProposals = new AtomicInteger();
   private final LeadershipChecks checks = new LeadershipChecks();
   private final Set<Group> rounds = ConcurrentHashMap.newKeySet();
@@ -59,6 +60,7 @@ final class HostParts {
     this.liveness = liveness;
     this.metrics = metrics;
     this.entries = new MemoryPool("Raft log entries", config.maxLogBytesInMemory(), Duration.ZERO);
+    this.unsynced = new UnsyncedEntries.Totals(entries);
   }
 
   RaftConfig config() {
@@ -105,9 +107,13 @@ final class HostParts {
     return metrics;
   }
 
-  /** Counts the log entries of all groups that are in memory because they are not applied yet. */
+  /** Counts the log entries of all groups that are not yet both applied and synced. */
   MemoryPool entries() {
     return entries;
+  }
+
+  UnsyncedEntries.Totals unsynced() {
+    return unsynced;
   }
 
   AtomicInteger pendingProposals() {

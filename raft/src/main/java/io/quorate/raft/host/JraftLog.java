@@ -133,6 +133,9 @@ final class JraftLog<R> implements ReplicatedLog<R> {
     if (expectedTerm < 1) {
       return Optional.of(new LogException(Kind.STALE_TERM, "invalid term " + expectedTerm));
     }
+    if (group.unsynced().isFull()) {
+      return Optional.of(new LogException(Kind.BUSY, "the leader's disk is too far behind"));
+    }
     return Optional.empty();
   }
 

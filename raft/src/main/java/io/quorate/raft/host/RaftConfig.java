@@ -20,8 +20,9 @@ import java.util.function.Consumer;
  * @param heartbeat how often a leader is heard of when there is nothing else to say; at most a
  *     third of the election timeout
  * @param maxEntryBytes of one proposal; 1 KiB to 64 MiB
- * @param maxLogBytesInMemory entries of all groups that are not applied yet; beyond it proposals
- *     are refused as busy, and a follower takes entries only for groups that need them to go on
+ * @param maxLogBytesInMemory entries of all groups that are not applied or not synced yet; beyond
+ *     it proposals are refused as busy, and a follower takes entries only for groups that need them
+ *     to go on
  * @param snapshotLogBytes log written since the last cut after which a group's log is cut again
  * @param maxLogBytes log kept for slow replicas; beyond it the log is cut all the same and they
  *     come back by a snapshot, or, where the machine has none to give, the host says so, once per

@@ -44,6 +44,7 @@ public final class SharedLogStorage implements LogStorage {
   private final AtomicLong appendedBytes = new AtomicLong();
   private volatile Consumer<String> onCorruption = reason -> {};
   private volatile Runnable onFailedRead = () -> {};
+  private volatile Runnable onAppended = () -> {};
 
   /** First index of the log, also if the log is empty. */
   private volatile long first = 1;
@@ -113,6 +114,16 @@ public final class SharedLogStorage implements LogStorage {
    */
   public void onFailedRead(Runnable listener) {
     onFailedRead = listener;
+  }
+
+  /** Sets what runs on the writing thread when appended entries are durable. Before init. */
+  public void onAppended(Runnable listener) {
+    onAppended = listener;
+  }
+
+  /** Returns the index up to which all entries are durable or truncated. Thread-safe. */
+  public long syncedIndex() {
+    return Math.max(last, first - 1);
   }
 
   @Override
@@ -278,6 +289,7 @@ public final class SharedLogStorage implements LogStorage {
     placeholder = null;
     last = appended.get(appended.size() - 1).getId().getIndex();
     appendedBytes.addAndGet(bytes);
+    onAppended.run();
   }
 
   private void onBoundsStored(LogBounds bounds) {

@@ -1,0 +1,64 @@
+package io.quorate.raft.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.raft.LogException;
+import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.storage.StalledSyncs;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two followers commit while the log of their leader waits for its disk. */
+class SlowDiskIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String NAME = "n".repeat(4 << 10);
+
+  /** Entries with this name that fill the memory for log entries. */
+  private static final int ENTRIES = 24;
+
+  @TempDir
+  Path directory;
+
+  private CounterCluster cluster;
+
+  @BeforeEach
+  void start() {
+    cluster = new CounterCluster(
+        directory, 3, config -> config.withMaxEntryBytes(8 << 10).withMemory(256 << 10));
+    cluster.create(1, List.of(1L, 2L, 3L));
+    cluster.add(1, "first", 1);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void leaderRefusesProposalsBeforeTheyFillItsMemory() {
+    CounterStore leader = cluster.leader(1);
+    ReplicatedLog<Long> log = leader.log(1);
+    StalledSyncs stalled = new StalledSyncs(leader.database());
+    try (stalled) {
+      assertThatThrownBy(() -> {
+            for (int i = 0; i < ENTRIES; i++) {
+              log.propose(Counters.add(NAME, 1), log.leadership().term())
+                  .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            }
+          })
+          .cause()
+          .isInstanceOfSatisfying(
+              LogException.class,
+              busy -> assertThat(busy.kind()).isEqualTo(LogException.Kind.BUSY));
+    }
+
+    assertThat(cluster.add(1, NAME, 1)).isEqualTo(ENTRIES / 2 + 1);
+  }
+}
