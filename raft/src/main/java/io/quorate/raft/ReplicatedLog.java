@@ -32,6 +32,16 @@ public interface ReplicatedLog<R> {
     return false;
   }
 
+  /**
+   * Returns whether so many applied entries wait for this replica's disk that proposals should wait
+   * too. Otherwise they fill the memory for log entries, and all groups of the store are busy.
+   *
+   * @hidden
+   */
+  default boolean isDiskBehind() {
+    return false;
+  }
+
   /** Returns the progress of the other replicas; empty unless this replica is the leader. */
   default List<ReplicaProgress> progress() {
     return List.of();

@@ -79,6 +79,11 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public boolean isDiskBehind() {
+    return group.unsynced().isFull();
+  }
+
+  @Override
   public Membership membership() {
     return group.membership();
   }
@@ -132,9 +137,6 @@ final class JraftLog<R> implements ReplicatedLog<R> {
     }
     if (expectedTerm < 1) {
       return Optional.of(new LogException(Kind.STALE_TERM, "invalid term " + expectedTerm));
-    }
-    if (group.unsynced().isFull()) {
-      return Optional.of(new LogException(Kind.BUSY, "the leader's disk is too far behind"));
     }
     return Optional.empty();
   }

@@ -72,8 +72,8 @@ final class UnsyncedEntries {
   }
 
   /**
-   * Returns whether the replica must refuse further proposals. Half of the memory is left for
-   * replicas that are less far behind than the average.
+   * Returns whether further proposals should wait. Half of the memory is left for replicas that are
+   * less far behind than the average.
    */
   synchronized boolean isFull() {
     long total = totals.bytes.get();

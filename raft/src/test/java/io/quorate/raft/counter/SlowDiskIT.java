@@ -2,6 +2,7 @@ package io.quorate.raft.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
@@ -20,7 +21,7 @@ class SlowDiskIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String NAME = "n".repeat(4 << 10);
 
-  /** Entries with this name that fill the memory for log entries. */
+  /** Entries with this name that just exceed the memory for log entries. */
   private static final int ENTRIES = 24;
 
   @TempDir
@@ -42,7 +43,7 @@ class SlowDiskIT {
   }
 
   @Test
-  void leaderRefusesProposalsBeforeTheyFillItsMemory() {
+  void leaderRefusesProposalsWhenTheyFillItsMemory() {
     CounterStore leader = cluster.leader(1);
     ReplicatedLog<Long> log = leader.log(1);
     StalledSyncs stalled = new StalledSyncs(leader.database());
@@ -57,8 +58,10 @@ class SlowDiskIT {
           .isInstanceOfSatisfying(
               LogException.class,
               busy -> assertThat(busy.kind()).isEqualTo(LogException.Kind.BUSY));
+      assertThat(log.isDiskBehind()).isTrue();
     }
 
-    assertThat(cluster.add(1, NAME, 1)).isEqualTo(ENTRIES / 2 + 1);
+    await().atMost(TIMEOUT).until(() -> !log.isDiskBehind());
+    assertThat(cluster.add(1, NAME, 1)).isEqualTo(ENTRIES);
   }
 }

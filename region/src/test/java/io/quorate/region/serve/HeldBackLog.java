@@ -32,10 +32,16 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
   private final List<Integer> proposed = new ArrayList<>();
   private final ArrayDeque<Runnable> commits = new ArrayDeque<>();
   private long index = 1;
+  boolean diskBehind;
 
   HeldBackLog(ReplicaId self, StateMachine<EntryResult> machine) {
     this.self = self;
     this.machine = machine;
+  }
+
+  @Override
+  public boolean isDiskBehind() {
+    return diskBehind;
   }
 
   void lead() {

@@ -41,6 +41,9 @@ public final class WriteLoop implements WriteQueue {
   /** Number of commands in flight at which later ones wait and share an entry. */
   private static final int FEW_COMMANDS = 8;
 
+  /** Interval of the checks of a disk that is behind. It has megabytes to write meanwhile. */
+  private static final long DISK_CHECK_NANOS = 5_000_000;
+
   private final RegionContext context;
   private final RegionHostConfig config;
   private final Oracle oracle;
@@ -167,7 +170,8 @@ public final class WriteLoop implements WriteQueue {
         && inFlight.active() < config.maxInFlightEntries()
         && !queue.isEmpty()
         && isWorthAnEntry()
-        && !waitsForMore(now)) {
+        && !waitsForMore(now)
+        && !waitsForDisk()) {
       List<Call> calls = take(now);
       if (!calls.isEmpty()) {
         requestRevisions(calls, now);
@@ -194,12 +198,26 @@ public final class WriteLoop implements WriteQueue {
     if (inFlight.active() > 0 || fillsAnEntry() || !groupCommitPolicy.waits(queue.size(), now)) {
       return false;
     }
+    pumpAfter(groupCommitPolicy.until() - now);
+    return true;
+  }
+
+  /**
+   * The commands wait here, since a refusal by the log would make their clients send them again.
+   */
+  private boolean waitsForDisk() {
+    boolean behind = raft.isDiskBehind();
+    if (behind) {
+      pumpAfter(DISK_CHECK_NANOS);
+    }
+    return behind;
+  }
+
+  private void pumpAfter(long nanos) {
     if (!alarmed) {
       alarmed = true;
-      alarm.after(
-          groupCommitPolicy.until() - now, () -> context.postNonBlocking(() -> alarmed = false));
+      alarm.after(nanos, () -> context.postNonBlocking(() -> alarmed = false));
     }
-    return true;
   }
 
   private List<Call> take(long now) {
