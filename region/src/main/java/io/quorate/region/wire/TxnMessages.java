@@ -17,6 +17,7 @@ import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.RollbackRequest;
+import io.quorate.proto.TxnHeartbeatRequest;
 import io.quorate.proto.TxnMutation;
 import io.quorate.proto.TxnPut;
 import io.quorate.proto.TxnRecordInfo;
@@ -69,8 +70,7 @@ public final class TxnMessages {
         case COMMIT -> commit(request.getCommit());
         case ROLLBACK -> rollback(request.getRollback());
         case CHECK_TXN -> check(request.getCheckTxn());
-        case TXN_HEARTBEAT ->
-          new Parsed.Txns(Footprint.of(key(Bytes.of(request.getTxnHeartbeat().getPrimary()))), 0);
+        case TXN_HEARTBEAT -> heartbeat(request.getTxnHeartbeat());
         case SCAN_LOCKS ->
           new Parsed.Txns(Footprint.of(Wire.range(request.getScanLocks().getRange())), 0);
         case LOCK_WAIT -> await(request.getLockWait());
@@ -245,6 +245,11 @@ public final class TxnMessages {
     return new Parsed.Txns(
         Footprint.of(key(Bytes.of(request.getPrimary()))),
         Math.max(positive(request.getStartRevision()), request.getPushAbove()));
+  }
+
+  private static Parsed heartbeat(TxnHeartbeatRequest request) {
+    TxnId unused = id(request.getTxnId());
+    return new Parsed.Txns(Footprint.of(key(Bytes.of(request.getPrimary()))), 0);
   }
 
   private static Parsed resolve(List<io.quorate.proto.Resolution> resolutions) {

@@ -67,6 +67,17 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
     return barriers.size();
   }
 
+  /** Commits all proposals and ends all ReadIndex requests, also those that this causes. */
+  void completeAll() {
+    while (!commits.isEmpty() || !barriers.isEmpty()) {
+      if (commits.isEmpty()) {
+        endBarrier();
+      } else {
+        commit();
+      }
+    }
+  }
+
   void endBarrier() {
     barriers.remove().complete(new ReadPoint(TERM, index));
   }
