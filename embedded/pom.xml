@@ -83,6 +83,7 @@
                       <include>com.alipay.sofa:jraft-core</include>
                       <include>org.ow2.asm:asm</include>
                       <include>org.jctools:jctools-core</include>
+                      <include>at.yawk.lz4:lz4-java</include>
                       <include>commons-io:commons-io</include>
                       <include>org.apache.commons:commons-lang3</include>
                       <include>io.dropwizard.metrics:metrics-core</include>
@@ -92,12 +93,15 @@
                     <relocation><pattern>com.lmax.disruptor</pattern><shadedPattern>io.quorate.raft.shaded.disruptor</shadedPattern></relocation>
                     <relocation><pattern>org.objectweb.asm</pattern><shadedPattern>io.quorate.raft.shaded.asm</shadedPattern></relocation>
                     <relocation><pattern>org.jctools</pattern><shadedPattern>io.quorate.raft.shaded.jctools</shadedPattern></relocation>
+                    <relocation><pattern>net.jpountz</pattern><shadedPattern>io.quorate.raft.shaded.jpountz</shadedPattern></relocation>
                     <relocation><pattern>org.apache.commons</pattern><shadedPattern>io.quorate.raft.shaded.commons</shadedPattern></relocation>
                     <relocation><pattern>com.codahale.metrics</pattern><shadedPattern>io.quorate.raft.shaded.metrics</shadedPattern></relocation>
                     <relocation><pattern>com.google.protobuf.ZeroByteStringHelper</pattern><shadedPattern>io.quorate.embedded.jraft.ByteStrings</shadedPattern></relocation>
                   </relocations>
                   <filters>
                     <filter><artifact>*:*</artifact><excludes><exclude>**/module-info.class</exclude><exclude>com/google/**</exclude><exclude>*.proto</exclude><exclude>gen.sh</exclude></excludes></filter>
+                    <!-- Its native libraries are not used. -->
+                    <filter><artifact>at.yawk.lz4:lz4-java</artifact><includes><include>net/**/*.class</include></includes></filter>
                   </filters>
                   <transformers>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

@@ -2,10 +2,6 @@ package io.quorate.raft.host.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.handler.codec.compression.DecompressionException;
-import io.grpc.netty.shaded.io.netty.handler.codec.compression.Snappy;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.proto.SnapshotBlock;
 import io.quorate.proto.SnapshotChunkPart;
@@ -13,14 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
 
 /**
  * Divides the chunks of a snapshot into compressed messages, and joins them again. An instance
  * decodes one stream. Not thread-safe.
  */
 final class ChunkCodec {
-  /** Largest input of Netty's Snappy. */
-  private static final int BLOCK_BYTES = Short.MAX_VALUE;
+  /** The implementation in plain Java: it unpacks no native library, and checks all bounds. */
+  private static final LZ4Factory LZ4 = LZ4Factory.safeInstance();
+
+  /** LZ4 finds no repetition at a greater distance. */
+  private static final int BLOCK_BYTES = 64 << 10;
 
   /** Shorter blocks are not worth a compression. */
   private static final int MIN_COMPRESSED_BYTES = 64;
@@ -53,17 +54,12 @@ final class ChunkCodec {
 
   private static SnapshotBlock compress(byte[] chunk, int from, int length) {
     if (length >= MIN_COMPRESSED_BYTES) {
-      ByteBuf out = Unpooled.buffer(length + length / 8);
-      try {
-        new Snappy().encode(Unpooled.wrappedBuffer(chunk, from, length), out, length);
-        if (out.readableBytes() < length) {
-          return SnapshotBlock.newBuilder()
-              .setData(ByteString.copyFrom(out.nioBuffer()))
-              .setCompressed(true)
-              .build();
-        }
-      } finally {
-        out.release();
+      byte[] compressed = LZ4.fastCompressor().compress(chunk, from, length);
+      if (compressed.length < length) {
+        return SnapshotBlock.newBuilder()
+            .setData(UnsafeByteOperations.unsafeWrap(compressed))
+            .setLz4(true)
+            .build();
       }
     }
     return SnapshotBlock.newBuilder()
@@ -78,7 +74,7 @@ final class ChunkCodec {
    */
   Optional<byte[]> decode(SnapshotChunkPart part) {
     for (SnapshotBlock block : part.getBlocksList()) {
-      received = received.concat(block.getCompressed() ? expand(block.getData()) : block.getData());
+      received = received.concat(block.getLz4() ? expand(block.getData()) : block.getData());
       if (received.size() > MAX_CHUNK_BYTES) {
         throw new CorruptDataException("snapshot chunk exceeds " + MAX_CHUNK_BYTES + " bytes");
       }
@@ -100,14 +96,11 @@ final class ChunkCodec {
   }
 
   private static ByteString expand(ByteString block) {
-    ByteBuf out = Unpooled.buffer(BLOCK_BYTES, BLOCK_BYTES);
     try {
-      new Snappy().decode(Unpooled.wrappedBuffer(block.toByteArray()), out);
-      return ByteString.copyFrom(out.nioBuffer());
-    } catch (DecompressionException | IndexOutOfBoundsException | IllegalArgumentException e) {
+      return UnsafeByteOperations.unsafeWrap(
+          LZ4.safeDecompressor().decompress(block.toByteArray(), BLOCK_BYTES));
+    } catch (LZ4Exception | IndexOutOfBoundsException e) {
       throw new CorruptDataException("snapshot chunk is corrupt: " + e.getMessage(), e);
-    } finally {
-      out.release();
     }
   }
 
