@@ -33,12 +33,13 @@ public interface ReplicatedLog<R> {
   }
 
   /**
-   * Returns whether so many applied entries wait for this replica's disk that proposals should wait
-   * too. Otherwise they fill the memory for log entries, and all groups of the store are busy.
+   * Returns whether proposals should wait for a replica that is behind. Entries that wait for this
+   * replica's disk would otherwise fill the memory of all groups, and a learner might never catch
+   * up.
    *
    * @hidden
    */
-  default boolean isDiskBehind() {
+  default boolean shouldDelayProposals() {
     return false;
   }
 

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.core.ReplicatorType;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
@@ -13,8 +14,10 @@ import com.alipay.sofa.jraft.util.ThreadId;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
+import io.quorate.raft.host.replication.CatchUpThrottle;
 import io.quorate.raft.host.replication.FlowControl;
 import io.quorate.raft.jraft.JraftFields;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +38,7 @@ final class Followers {
   private volatile @Nullable ReplicatorGroup replicators;
 
   private final AtomicBoolean changing = new AtomicBoolean();
+  private final CatchUpThrottle catchUp = new CatchUpThrottle();
 
   Followers(Group group, HostParts host) {
     this.group = group;
@@ -47,8 +51,31 @@ final class Followers {
         .node()
         .locked(() -> FlowControl.install(
             group.node(),
-            follower -> host.transport().window(host.peers().store(follower.getEndpoint()))));
+            follower -> host.transport().window(host.peers().store(follower.getEndpoint())),
+            this::onSent));
     replicators = of;
+  }
+
+  CatchUpThrottle catchUp() {
+    return catchUp;
+  }
+
+  /** A learner stays one in the membership until its promotion has found it caught up. */
+  private void onSent(PeerId follower, LogEntry entry) {
+    List<ReplicaId> learners = group.membership().learners();
+    if (learners.isEmpty() || !learners.contains(host.peers().toReplica(follower))) {
+      return;
+    }
+    led().map(to -> to.getReplicator(follower)).ifPresent(replicator -> {
+      // The caller holds the replicator's lock.
+      long lag = group.appliedIndex() - Replicator.getNextIndexUnsafe(replicator);
+      if (lag > GroupNode.CATCHUP_MARGIN) {
+        ByteBuffer data = entry.getData();
+        catchUp.onBacklogSent(data == null ? 0 : data.remaining(), System.nanoTime());
+      } else {
+        catchUp.onCaughtUp();
+      }
+    });
   }
 
   private Optional<ReplicatorGroup> led() {

@@ -33,7 +33,7 @@ final class GroupNode extends NodeImpl {
   /** Factor for the ring sizes. They are only soft capacities of mailboxes and need no memory. */
   private static final int RING_FACTOR = 2;
 
-  private static final int CATCHUP_MARGIN = 10;
+  static final int CATCHUP_MARGIN = 10;
   private static final int APPLY_BATCH = 256;
 
   GroupNode(String name, PeerId self) {

@@ -79,8 +79,8 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public boolean isDiskBehind() {
-    return group.unsynced().isFull();
+  public boolean shouldDelayProposals() {
+    return group.unsynced().isFull() || group.followers().catchUp().delays(System.nanoTime());
   }
 
   @Override
@@ -111,6 +111,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
           Kind.BUSY, "too many proposals are pending, or they fill the memory for log entries");
     }
     Proposal<R> proposal = started.get();
+    group.followers().catchUp().onProposed(data.length, System.nanoTime());
     group.listener().beforeAppend();
     try {
       node.apply(new Task(ByteBuffer.wrap(data), proposal, expectedTerm));

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.raft.GroupId;
 import io.quorate.raft.LogException;
+import io.quorate.raft.MembershipChange;
+import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.storage.StalledSyncs;
 import java.nio.file.Path;
@@ -16,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two followers commit while the log of their leader waits for its disk. */
+/** A group commits while the log of one of its replicas waits for the disk. */
 class SlowDiskIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String NAME = "n".repeat(4 << 10);
@@ -32,7 +35,7 @@ class SlowDiskIT {
   @BeforeEach
   void start() {
     cluster = new CounterCluster(
-        directory, 3, config -> config.withMaxEntryBytes(8 << 10).withMemory(256 << 10));
+        directory, 4, config -> config.withMaxEntryBytes(8 << 10).withMemory(256 << 10));
     cluster.create(1, List.of(1L, 2L, 3L));
     cluster.add(1, "first", 1);
   }
@@ -58,10 +61,32 @@ class SlowDiskIT {
           .isInstanceOfSatisfying(
               LogException.class,
               busy -> assertThat(busy.kind()).isEqualTo(LogException.Kind.BUSY));
-      assertThat(log.isDiskBehind()).isTrue();
+      assertThat(log.shouldDelayProposals()).isTrue();
     }
 
-    await().atMost(TIMEOUT).until(() -> !log.isDiskBehind());
+    await().atMost(TIMEOUT).until(() -> !log.shouldDelayProposals());
     assertThat(cluster.add(1, NAME, 1)).isEqualTo(ENTRIES);
+  }
+
+  @Test
+  void proposalsWaitForALearnerUntilItHasCaughtUp() {
+    ReplicaId learner = CounterCluster.replica(4, 1);
+    CounterStore fourth = cluster.store(4);
+    fourth.start(new GroupId(1), learner);
+    ReplicatedLog<Long> log = cluster.leader(1).log(1);
+    log.change(new MembershipChange(MembershipChange.Kind.ADD_LEARNER, learner)).join();
+    await().atMost(TIMEOUT).until(() -> fourth.counters(1).value("first") == 1);
+
+    StalledSyncs stalled = new StalledSyncs(fourth.database());
+    try (stalled) {
+      await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
+        cluster.add(1, "n", 1);
+        return log.shouldDelayProposals();
+      });
+    }
+
+    await().atMost(TIMEOUT).until(() -> !log.shouldDelayProposals());
+    assertThat(log.change(new MembershipChange(MembershipChange.Kind.PROMOTE, learner)))
+        .succeedsWithin(TIMEOUT);
   }
 }

@@ -40,7 +40,7 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
   }
 
   @Override
-  public boolean isDiskBehind() {
+  public boolean shouldDelayProposals() {
     return diskBehind;
   }
 

@@ -3,10 +3,12 @@ package io.quorate.raft.host.replication;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReplicatorType;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.transport.SendWindow;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -16,11 +18,17 @@ import java.util.function.Function;
 public final class FlowControl {
   private FlowControl() {}
 
-  /** Installs the flow control. Must be called after the node's init, under its lock. */
-  public static void install(NodeImpl node, Function<PeerId, SendWindow> windows) {
+  /**
+   * Installs the flow control. Must be called after the node's init, under its lock.
+   *
+   * @param sent receives each entry that a replicator reads for its follower; must not block
+   */
+  public static void install(
+      NodeImpl node, Function<PeerId, SendWindow> windows, BiConsumer<PeerId, LogEntry> sent) {
     ReplicatorGroup replicators = JraftFields.parts(node).replicators();
     JraftFields.setReplicatorOptions(
-        replicators, new WindowedOptions(JraftFields.replicatorOptions(replicators), windows));
+        replicators,
+        new WindowedOptions(JraftFields.replicatorOptions(replicators), windows, sent));
     if (node.isLeader()) {
       // A sole voter is elected during its init, and has started replicators for its learners.
       for (PeerId learner : node.getCurrentConf().getLearners()) {
@@ -36,8 +44,12 @@ public final class FlowControl {
    */
   private static final class WindowedOptions extends ReplicatorOptions {
     private final Function<PeerId, SendWindow> windows;
+    private final BiConsumer<PeerId, LogEntry> sent;
 
-    WindowedOptions(ReplicatorOptions from, Function<PeerId, SendWindow> windows) {
+    WindowedOptions(
+        ReplicatorOptions from,
+        Function<PeerId, SendWindow> windows,
+        BiConsumer<PeerId, LogEntry> sent) {
       super(
           from.getReplicatorType(),
           from.getDynamicHeartBeatTimeoutMs(),
@@ -54,11 +66,12 @@ public final class FlowControl {
           null);
       setTimerManager(from.getTimerManager());
       this.windows = windows;
+      this.sent = sent;
     }
 
     @Override
     public ReplicatorOptions copy() {
-      return new WindowedOptions(this, windows);
+      return new WindowedOptions(this, windows, sent);
     }
 
     @Override
@@ -67,6 +80,7 @@ public final class FlowControl {
       setLogManager(new WindowedLog(
           getLogManager(),
           windows.apply(follower),
+          entry -> sent.accept(follower, entry),
           "group=" + getGroupId() + " follower=" + follower));
     }
   }

@@ -3,6 +3,7 @@ package io.quorate.raft.host.replication;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.quorate.raft.transport.SendWindow;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ final class WindowedLog extends ForwardingLogManager implements SendWindow.Sende
   private static final long WINDOW_WAIT = Long.MAX_VALUE;
 
   private final SendWindow window;
+  private final Consumer<LogEntry> sent;
   private final String name;
 
   /** Wakes the replicator; null until its first wait. */
@@ -23,9 +25,10 @@ final class WindowedLog extends ForwardingLogManager implements SendWindow.Sende
   private boolean refused;
   private long logWait;
 
-  WindowedLog(LogManager log, SendWindow window, String name) {
+  WindowedLog(LogManager log, SendWindow window, Consumer<LogEntry> sent, String name) {
     super(log);
     this.window = window;
+    this.sent = sent;
     this.name = name;
   }
 
@@ -33,7 +36,11 @@ final class WindowedLog extends ForwardingLogManager implements SendWindow.Sende
   public @Nullable LogEntry getEntry(long index) {
     refused = !window.admits(this);
     if (!refused) {
-      return super.getEntry(index);
+      LogEntry entry = super.getEntry(index);
+      if (entry != null) {
+        sent.accept(entry);
+      }
+      return entry;
     }
     if (wake != null) {
       // A replicator that already waits for a new entry does not call wait again.

@@ -41,8 +41,8 @@ public final class WriteLoop implements WriteQueue {
   /** Number of commands in flight at which later ones wait and share an entry. */
   private static final int FEW_COMMANDS = 8;
 
-  /** Interval of the checks of a disk that is behind. It has megabytes to write meanwhile. */
-  private static final long DISK_CHECK_NANOS = 5_000_000;
+  /** Interval of the checks of a replica that is behind. It has megabytes to write meanwhile. */
+  private static final long REPLICA_CHECK_NANOS = 5_000_000;
 
   private final RegionContext context;
   private final RegionHostConfig config;
@@ -171,7 +171,7 @@ public final class WriteLoop implements WriteQueue {
         && !queue.isEmpty()
         && isWorthAnEntry()
         && !waitsForMore(now)
-        && !waitsForDisk()) {
+        && !waitsForReplica()) {
       List<Call> calls = take(now);
       if (!calls.isEmpty()) {
         requestRevisions(calls, now);
@@ -205,10 +205,10 @@ public final class WriteLoop implements WriteQueue {
   /**
    * The commands wait here, since a refusal by the log would make their clients send them again.
    */
-  private boolean waitsForDisk() {
-    boolean behind = raft.isDiskBehind();
+  private boolean waitsForReplica() {
+    boolean behind = raft.shouldDelayProposals();
     if (behind) {
-      pumpAfter(DISK_CHECK_NANOS);
+      pumpAfter(REPLICA_CHECK_NANOS);
     }
     return behind;
   }
