@@ -21,7 +21,6 @@ import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.transport.Inbound;
 import io.quorate.raft.transport.MessageTypes;
 import io.quorate.raft.transport.SnapshotOutput;
-import io.quorate.raft.transport.TransportConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,17 +47,19 @@ final class HostInbound implements Inbound {
   private volatile StoreMessageListener storeMessageListener = (from, message) -> {};
 
   HostInbound(
-      long store,
-      TransportConfig config,
+      RaftConfig config,
       Map<Long, Group> groups,
       Participation participation,
       StoreLiveness liveness,
       SleepScanner scanner,
       StateSnapshotTransfer states,
       Supplier<RangeSnapshotTransfer> ranges) {
-    this.store = store;
-    this.votes =
-        new PendingVotes(config.earlyVotes(), config.earlyVotePatience().toNanos());
+    this.store = config.storeId();
+    // The candidate repeats a refused request only after an election timeout.
+    long keptNanos = Math.max(
+        config.transport().earlyVotePatience().toNanos(),
+        config.electionTimeout().toNanos() / 2);
+    this.votes = new PendingVotes(config.transport().earlyVotes(), keptNanos);
     this.groups = groups;
     this.participation = participation;
     this.liveness = liveness;

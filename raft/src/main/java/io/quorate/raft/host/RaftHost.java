@@ -107,15 +107,8 @@ public final class RaftHost implements AutoCloseable {
         created::get);
     StoreLiveness liveness = new StoreLiveness(config.electionTimeout().toMillis());
     this.scanner = new SleepScanner(config, groups, liveness);
-    this.inbound = new HostInbound(
-        config.storeId(),
-        config.transport(),
-        groups,
-        participation,
-        liveness,
-        scanner,
-        states,
-        () -> ranges);
+    this.inbound =
+        new HostInbound(config, groups, participation, liveness, scanner, states, () -> ranges);
     this.transport = new RaftTransport(
         new StoreIdentity(config.clusterId(), config.storeId(), config.incarnation()),
         config.transport(),

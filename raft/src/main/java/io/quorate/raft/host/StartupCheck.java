@@ -1,6 +1,7 @@
 package io.quorate.raft.host;
 
 import io.quorate.raft.sleep.StoreLiveness;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,9 +49,14 @@ final class StartupCheck {
   /** See {@link RaftHost#isUnreachable}. A single silent partner may just be stalled. */
   boolean isUnreachable() {
     Set<Long> partners = scanner.partners();
+    // A new partner needs one interval each to notice this store, to connect, and to send.
+    Duration firstHeartbeat = host.config().heartbeat().multipliedBy(3);
     return partners.stream()
             .allMatch(store -> host.liveness().epoch(store, GroupSleep.now()) == StoreLiveness.DOWN)
-        && partners.stream().filter(host.transport()::expectsHeartbeats).count() > 1;
+        && partners.stream()
+                .filter(store -> host.transport().expectsHeartbeats(store, firstHeartbeat))
+                .count()
+            > 1;
   }
 
   private static boolean isBehind(Group group) {

@@ -22,6 +22,7 @@ import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.BlockingMode;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import io.quorate.raft.mailbox.Mailbox;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -194,8 +195,8 @@ public final class PeerLink {
     }
   }
 
-  boolean expectsHeartbeats() {
-    return stream.expectsHeartbeats();
+  boolean expectsHeartbeats(Duration openFor) {
+    return stream.expectsHeartbeats(openFor);
   }
 
   void sendStoreHeartbeat() {

@@ -7,6 +7,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.quorate.proto.RaftFrame;
 import io.quorate.proto.RaftTransportGrpc;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ final class PeerStream {
   private volatile boolean usable;
 
   private volatile boolean sendsHeartbeats;
+  private volatile long connectedAtNanos;
 
   PeerStream(
       long store,
@@ -110,9 +112,12 @@ final class PeerStream {
     return usable;
   }
 
-  /** Returns whether the stream is open, and the other store's build sends store heartbeats. */
-  boolean expectsHeartbeats() {
-    return sendsHeartbeats;
+  /**
+   * Returns whether the stream has been open for so long, and the other store's build sends store
+   * heartbeats.
+   */
+  boolean expectsHeartbeats(Duration openFor) {
+    return sendsHeartbeats && System.nanoTime() - connectedAtNanos >= openFor.toNanos();
   }
 
   /** Ends the delay before the next connection attempt. */
@@ -214,6 +219,7 @@ final class PeerStream {
           return;
         }
         failures = 0;
+        connectedAtNanos = System.nanoTime();
         sendsHeartbeats = frame.getStoreHeartbeat();
         outboundBuffer.attach(this, Loops.ofThisThread());
       } finally {

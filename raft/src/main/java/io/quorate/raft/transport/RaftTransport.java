@@ -86,8 +86,13 @@ public final class RaftTransport implements AutoCloseable {
    * arrive.
    */
   public boolean expectsHeartbeats(long store) {
+    return expectsHeartbeats(store, Duration.ZERO);
+  }
+
+  /** Same, only if the connection has been open for so long. */
+  public boolean expectsHeartbeats(long store, Duration openFor) {
     PeerLink link = links.get(store);
-    return link != null && link.expectsHeartbeats();
+    return link != null && link.expectsHeartbeats(openFor);
   }
 
   /** Wakes a replica on another store. The message is lost only together with the stream. */

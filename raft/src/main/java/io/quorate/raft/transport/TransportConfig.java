@@ -18,8 +18,8 @@ import java.time.Duration;
  *     min
  * @param earlyVotes asks for votes kept, over all groups, that came before the replica they are
  *     for; more are refused
- * @param earlyVotePatience how long such an ask is kept; a candidate asks again after an election
- *     timeout
+ * @param earlyVotePatience minimum time for which such a request is kept. A host keeps it for half
+ *     of the election timeout if that is longer
  * @param totalQueuedBytes messages waiting for all streams together; beyond it only a stream for
  *     which none waits takes one
  */
