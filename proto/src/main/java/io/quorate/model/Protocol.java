@@ -24,7 +24,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all
    * placement drivers and stores support it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 12;
+  public static final int FEATURE_LEVEL_MAX = 13;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;

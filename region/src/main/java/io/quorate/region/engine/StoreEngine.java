@@ -512,21 +512,7 @@ public final class StoreEngine implements AutoCloseable {
    */
   public void useFormatsOf(long featureLevel) {
     formatLevel = featureLevel;
-    if (featureLevel >= Protocol.SEGMENTED_LOG) {
-      database.useSegments();
-    }
-    if (featureLevel >= Protocol.HEAD_INDEX) {
-      store.useHeadIndex(database);
-    }
-    if (featureLevel >= Protocol.GC_AT_SAFE_POINT) {
-      store.collectAtSafePoint();
-    }
-    if (featureLevel >= Protocol.VERSIONS_IN_PLACE) {
-      store.useVersionsInPlace(database);
-    }
-    if (featureLevel >= Protocol.REGION_COUNTERS) {
-      store.storeCounters();
-    }
+    store.useFormatsOf(database, featureLevel);
     if (featureLevel >= Protocol.LEASE_HANDOVER) {
       leases().times().connect((to, message) -> raft.sendStoreMessage(to.value(), message));
     }
