@@ -36,7 +36,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Regions that refuse writes because a store is out of disk space: {{ $value }}"
-          action: "Free or add disk space on the stores that 'quorate status' names, or add a store (docs/disk-faults.md)."
+          action: "Free or add disk space on the stores that 'quorate status' names, or add a store (docs/troubleshooting.md#full-disk)."
   - name: quorate-store
     rules:
       - alert: QuorateDiskFillsUp
@@ -45,20 +45,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} reaches its reserve within a day"
-          action: "Add a store or disk space, or shorten the history that is kept (docs/operations.md)."
+          action: "Add a store or disk space, or shorten the history that is kept (docs/servers.md#history)."
       - alert: QuoratePlacementDiskFull
         expr: quorate_pd_disk_full > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The disk of placement driver {{ $labels.instance }} is full"
-          action: "Free disk space on its data directory. It continues by itself (docs/disk-faults.md)."
+          action: "Free disk space on its data directory. It continues by itself (docs/troubleshooting.md#full-disk)."
       - alert: QuorateDiskStalled
         expr: quorate_disk_stalled > 0 or increase(quorate_disk_stalls_total[10m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} hangs, or did within 10 minutes"
-          action: "Check the disk and the kernel log. The other processes serve meanwhile (docs/disk-faults.md)."
+          action: "Check the disk and the kernel log. The other processes serve meanwhile (docs/troubleshooting.md#a-disk-that-hangs)."
       - alert: QuorateSlowDisk
         expr: rate(quorate_raft_log_syncs_seconds_sum[5m]) / rate(quorate_raft_log_syncs_seconds_count[5m]) > 0.1
         for: 10m
@@ -79,7 +79,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses requests because their memory is used up"
-          action: "Find large ranges and transactions of your clients, or raise the option memory (docs/memory.md)."
+          action: "Find large ranges and transactions of your clients, or raise the option memory (docs/sizing.md#memory)."
       - alert: QuorateOldLocks
         expr: quorate_transaction_lock_age_oldest_milliseconds > 60000
         for: 5m

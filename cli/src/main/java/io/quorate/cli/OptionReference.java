@@ -76,13 +76,9 @@ final class OptionReference {
         .replace("%%", "%");
   }
 
-  /** The page of the manual that lists every option of every server. */
-  static String page(CommandLine root) {
-    StringBuilder page = new StringBuilder("""
-        # Options of the servers
-
-        The build generates this page from the command line. [Configuration](configuration.md) explains how to set options.
-        """);
+  /** The tables of the manual that list every option of every server. */
+  static String tables(CommandLine root) {
+    StringBuilder page = new StringBuilder();
     for (Server server : Server.values()) {
       page.append("\n## quorate ").append(server.command).append(" run\n").append(TABLE_HEAD);
       boolean tuning = false;

@@ -19,6 +19,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PackageFilesTest {
   private static final Path PAGE = Path.of("..", "docs", "options.md");
 
+  private static final String GENERATED =
+      "<!-- The build generates the rest of this page from the command line. -->\n";
+
   /** Writes the page anew instead of comparing it. */
   private static final String UPDATE = "quorate.update.docs";
 
@@ -31,7 +34,11 @@ class PackageFilesTest {
 
   @Test
   void pageOfTheManualListsTheOptionsOfThisBuild() throws Exception {
-    String page = OptionReference.page(Quorate.commandLine());
+    String current = Files.readString(PAGE);
+    assertThat(current).containsOnlyOnce(GENERATED);
+    String page = current.substring(0, current.indexOf(GENERATED))
+        + GENERATED
+        + OptionReference.tables(Quorate.commandLine());
     if (Boolean.getBoolean(UPDATE)) {
       Files.writeString(PAGE, page);
     }

@@ -54,6 +54,17 @@ class DocumentLinksTest {
     assertThat(broken).isEmpty();
   }
 
+  @Test
+  void alertsNameExistingPages() throws IOException {
+    String alerts =
+        Files.readString(Path.of("../distribution/src/files/prometheus/quorate-alerts.yml"));
+    assertThat(Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?").matcher(alerts).results())
+        .isNotEmpty()
+        .allSatisfy(page -> assertThat(resolves(Path.of("../README.md"), page.group()))
+            .as(page.group())
+            .isTrue());
+  }
+
   /** The archive has the directory {@code docs}, and a README of its own with other headings. */
   private static boolean leavesTheArchive(Path root, Path page, String link) {
     Path docs = root.resolve("docs");
