@@ -54,7 +54,7 @@ const STORES = [
   { title: 'Replicas', align: 'right', cell: store => count(store.regions) },
   { title: 'Reads/s', align: 'right', cell: store => amount(store.read_keys_per_second) },
   { title: 'Writes/s', align: 'right', cell: store => amount(store.written_keys_per_second) },
-  { title: 'Data', cell: space },
+  { title: 'Disk used', cell: space },
   { title: 'Last heartbeat', align: 'right', cell: store => store.silence_ms < 5000 ? 'now' : `${duration(store.silence_ms)} ago` },
   { title: 'Labels', cell: labels },
 ];
@@ -68,7 +68,7 @@ export const OPERATORS = [
       i > 0 && el('span.dim', {}, ' → '), now === 'RUNNING' && i === step ? el('strong', {}, text) : text]),
   },
   { title: 'Reason', cell: operator => [operator.why, operator.note && el('span.dim', {}, ` · ${operator.note}`)] },
-  { title: 'Planned by', cell: ({ by }) => el('span', { title: by }, by.replace('-scheduler', '')) },
+  { title: 'Planned by', cell: ({ by }) => el('span', { title: by }, by === 'operator' ? 'command' : by.replace('-scheduler', '')) },
   { title: 'Took', align: 'right', cell: ({ state: now, age_ms, took_ms }) => duration(now === 'RUNNING' ? age_ms : took_ms) },
   { title: 'Ended', align: 'right', cell: ({ state: now, age_ms, took_ms }) => now === 'RUNNING' ? '' : `${duration(Math.max(0, age_ms - took_ms))} ago` },
 ];
@@ -96,7 +96,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const past = el('div.per-store');
   const requests = el('div.wide.requests');
   const slow = el('div.wide');
-  const moves = el('div.wide');
+  const moves = el('div.wide.operators', { tabindex: 0 });
   main.append(summary, facts, warnings, el('div.bar.traffic', {}, el('h2', {}, 'Traffic'), span), strip,
     el('section', {}, el('h2', {}, 'Stores'), disks, past, stores),
     el('section', {}, el('h2', {}, 'Requests in the last minute', el('span.dim', {}, ' · percentiles of the slowest store')), requests),

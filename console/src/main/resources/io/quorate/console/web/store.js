@@ -16,7 +16,7 @@ function facts(store) {
     ['Addresses', `clients ${store.clients}, stores ${store.peers}`],
     labels(store) && ['Labels', labels(store)],
     ['Regions', `${count(store.regions)} replicas, ${count(store.leaders)} leaders`],
-    ['Data', `${size(store.used_bytes)}, ${size(store.available_bytes)} free`],
+    ['Disk', `${size(store.used_bytes)} used, ${size(store.available_bytes)} free`],
     store.uptime_ms > 0 && ['Up for', duration(store.uptime_ms)],
     roundTrips(store) && ['Round trips', roundTrips(store)],
     ['Last heartbeat', `${duration(store.silence_ms)} ago`],

@@ -4,12 +4,12 @@ import { el, fill, svg } from './dom.js';
 import { amount, clock, size } from './format.js';
 
 const WIDTH = 300;
-const HEIGHT = 72;
+const HEIGHT = 220;
 /** Room for the label of the highest value. */
 const TOP = 15;
 
 const CHARTS = [
-  { title: 'Data of each store', of: store => store.data_bytes, show: size },
+  { title: 'Size of the regions on each store', of: store => store.data_bytes, show: size },
   { title: 'Writes to each store', of: store => store.written_keys, show: value => `${amount(value)} keys/s` },
   { title: 'Reads from each store', of: store => store.read_keys, show: value => `${amount(value)} keys/s` },
 ];
