@@ -73,6 +73,9 @@ final class GroupedHelp extends Help {
       Setting.ISOLATION_LEVEL,
       Setting.MAX_STORE_DOWN_TIME);
 
+  private static final List<String> USUAL_BENCHMARKS =
+      List.of("ycsb", "chart", "load", "control-plane");
+
   GroupedHelp(CommandSpec command, ColorScheme colors) {
     super(command, colors);
   }
@@ -87,11 +90,14 @@ final class GroupedHelp extends Help {
 
   @Override
   public String commandListHeading(Object... parameters) {
-    return commandSpec().parent() == null ? "" : super.commandListHeading(parameters);
+    return commandSpec().parent() == null || isBench() ? "" : super.commandListHeading(parameters);
   }
 
   @Override
   public String commandList() {
+    if (isBench()) {
+      return benchList();
+    }
     if (commandSpec().parent() != null) {
       return super.commandList();
     }
@@ -106,6 +112,23 @@ final class GroupedHelp extends Help {
       }
     }
     return text.toString();
+  }
+
+  private boolean isBench() {
+    return commandSpec().qualifiedName().equals("quorate bench");
+  }
+
+  private String benchList() {
+    Map<String, Help> usual = new LinkedHashMap<>();
+    Map<String, Help> others = new LinkedHashMap<>();
+    subcommands()
+        .forEach(
+            (name, help) -> (USUAL_BENCHMARKS.contains(help.commandSpec().name()) ? usual : others)
+                .put(name, help));
+    return createHeading("%nMeasure your cluster:%n")
+        + commandList(usual)
+        + createHeading("%nFor work on Quorate itself:%n")
+        + commandList(others);
   }
 
   @Override

@@ -106,6 +106,17 @@ class CommandLineTest {
   }
 
   @Test
+  void benchmarksForUsersAreListedFirst() {
+    assertThat(quorate("bench", "--help").out())
+        .containsSubsequence(
+            "Measure your cluster:",
+            "  ycsb",
+            "  control-plane",
+            "For work on Quorate itself:",
+            "  catch-up");
+  }
+
+  @Test
   void availableChoicesAreListed() {
     for (String soak : List.of("soak-watch", "soak-lease")) {
       Ended ended = quorate(soak, "--dir", "nowhere", "--change-kinds", "SPLIT,SPLITS");

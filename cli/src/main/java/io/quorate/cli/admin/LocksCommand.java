@@ -74,17 +74,16 @@ public final class LocksCommand implements Callable<Integer> {
   }
 
   private void print(PrintWriter out, List<ForeignLock> locks) {
-    out.printf(
-        "%-6s %-10s %-10s %-34s %-16s %s%n",
-        "kind", "age", "ttl", "transaction", "primary", "keys");
-    locks.forEach(lock -> out.printf(
-        "%-6s %-10s %-10s %-34s %-16s %s%n",
+    Table table = new Table("%-6s %-10s %-10s %-34s %-16s %s")
+        .row("kind", "age", "ttl", "transaction", "primary", "keys");
+    locks.forEach(lock -> table.row(
         kind(lock),
-        lock.ageMillis() + " ms",
-        lock.ttlMillis() + " ms",
+        Table.millis(lock.ageMillis(), " ms"),
+        Table.millis(lock.ttlMillis(), " ms"),
         lock.owner().id().toHex(),
         cluster.text(lock.owner().primary()),
         keys(lock.range())));
+    table.print(out);
   }
 
   private String keys(KeyRange range) {

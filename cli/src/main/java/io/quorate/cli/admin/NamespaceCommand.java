@@ -45,7 +45,7 @@ public final class NamespaceCommand implements Runnable {
       "keys",
       "regions",
       "requests_per_second");
-  private static final String ROW = "%-24s %-10s %-6s %-13s %-14s %-13s %-10s %-8s %s%n";
+  private static final String ROW = "%-24s %-10s %-6s %-13s %-14s %-13s %-10s %-8s %s";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -273,11 +273,12 @@ public final class NamespaceCommand implements Runnable {
         cluster.withOperator(client -> client.namespaces().list().join()).stream()
             .map(NamespaceJson::of)
             .toList();
-    output.print(all, out -> {
-      out.printf(ROW, COLUMNS.toArray());
-      all.forEach(one -> out.printf(
-          ROW, COLUMNS.stream().map(column -> one.getOrDefault(column, "-")).toArray()));
-    });
+    Table table =
+        new Table(ROW).row(COLUMNS.stream().map(NamespaceCommand::title).toArray());
+    all.forEach(one -> table.row(COLUMNS.stream()
+        .map(column -> cell(column, one.getOrDefault(column, "-")))
+        .toArray()));
+    output.print(all, table::print);
     return ExitCode.OK;
   }
 
@@ -287,9 +288,30 @@ public final class NamespaceCommand implements Runnable {
   int show(@Mixin Name name, @Mixin ClientOptions cluster, @Mixin Output output) {
     Map<String, Object> shown = NamespaceJson.of(
         cluster.withOperator(client -> client.namespaces().show(name.value).join()));
-    output.print(
-        shown, out -> shown.forEach((field, value) -> out.printf("%-20s %s%n", field, value)));
+    Table table = new Table("%-20s %s");
+    shown.forEach((field, value) -> table.row(title(field), cell(field, value)));
+    output.print(shown, table::print);
     return ExitCode.OK;
+  }
+
+  /** On a terminal, the value has the unit. */
+  private static Table.Cell title(String field) {
+    return Table.text(
+        field,
+        field.equals("bytes") ? "size" : field.replaceFirst("_(bytes|ms)$", "").replace('_', ' '));
+  }
+
+  private static Object cell(String field, Object value) {
+    if (!(value instanceof Number number)) {
+      return value;
+    }
+    if (number.longValue() == 0 && field.matches("port|rate_limit|retention_ms|.*quota_bytes")) {
+      return Table.text("0", field.equals("port") ? "none" : "no limit");
+    }
+    if (field.endsWith("bytes")) {
+      return Table.bytes(number.longValue());
+    }
+    return field.endsWith("_ms") ? Table.millis(number.longValue(), "") : value;
   }
 
   private static int done(Output output, Name name, String what) {

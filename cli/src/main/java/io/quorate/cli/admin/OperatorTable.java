@@ -11,21 +11,22 @@ final class OperatorTable {
 
   static void print(Output output, List<OperatorStatus> operators) {
     output.print(operators.stream().map(OperatorJson::of).toList(), out -> {
-      out.printf(
-          "%-8s %-8s %-10s %-30s %-7s %s%n", "number", "region", "state", "by", "ms", "steps");
+      Table table = new Table("%-8s %-8s %-10s %-30s %-7s %s")
+          .row("number", "region", "state", "by", Table.text("ms", "time"), "steps");
       for (OperatorStatus each : operators) {
         boolean runs = each.getState() == OperatorStatus.State.RUNNING;
-        out.printf(
-            "%-8d %-8d %-10s %-30s %-7d %s%n",
+        table.row(
             each.getNumber(),
             each.getRegionId(),
             each.getState(),
-            each.getPlannedBy(),
-            runs ? each.getAgeMs() : each.getTookMs(),
+            Table.text(
+                each.getPlannedBy(),
+                each.getPlannedBy().equals("operator") ? "command" : each.getPlannedBy()),
+            Table.millis(runs ? each.getAgeMs() : each.getTookMs(), ""),
             steps(each));
-        out.printf(
-            "  %s%s%n", each.getWhy(), each.getNote().isEmpty() ? "" : "; " + each.getNote());
+        table.note(each.getWhy() + (each.getNote().isEmpty() ? "" : "; " + each.getNote()));
       }
+      table.print(out);
     });
   }
 

@@ -37,10 +37,10 @@ public final class PdMemberCommands {
 
   private static void print(Output output, List<MemberStatus> members) {
     output.print(members.stream().map(PdMemberCommands::json).toList(), out -> {
-      out.printf("%-7s %-8s %-5s %s%n", "pd", "role", "state", "address");
-      members.forEach(member -> out.printf(
-          "%-7d %-8s %-5s %s%n",
+      Table table = new Table("%-7s %-8s %-5s %s").row("pd", "role", "state", "address");
+      members.forEach(member -> table.row(
           member.getMemberId(), role(member), member.getUp() ? "up" : "down", member.getAddress()));
+      table.print(out);
     });
   }
 

@@ -39,31 +39,28 @@ final class RegionTable {
   }
 
   void print(PrintWriter out, List<Located> regions) {
-    out.printf(
-        "%-8s %-7s %-7s %-10s %-22s %s%n",
-        "region", "epoch", "leader", "bytes", "replicas", "keys");
-    regions.forEach(each -> out.printf(
-        "%-8s %-7s %-7s %-10d %-22s %s%n",
+    Table table = new Table("%-8s %-7s %-7s %-10s %-22s %s")
+        .row("region", "epoch", "leader", Table.text("bytes", "size"), "replicas", "keys");
+    regions.forEach(each -> table.row(
         each.region().id(),
         each.region().epoch(),
         each.leader()
             .filter(peer -> each.isLed())
             .map(peer -> "s" + peer.store())
             .orElse("-"),
-        each.approximateBytes(),
+        Table.bytes(each.approximateBytes()),
         each.region().peers().stream().map(Peer::toString).collect(Collectors.joining(" ")),
         keys(each.region().range())
             + (each.isReadOnly() ? " read-only: a store is out of disk space" : "")));
+    table.print(out);
   }
 
   /** Prints the results of the last consistency checks. */
   void printChecks(PrintWriter out, List<Located> regions) {
-    out.printf(
-        "%-8s %-10s %-10s %-18s %-10s %-24s %s%n",
-        "region", "entry", "revision", "sum", "versions", "at", "replicas down");
+    Table table = new Table("%-8s %-10s %-10s %-18s %-10s %-24s %s")
+        .row("region", "entry", "revision", "sum", "versions", "at", "replicas down");
     regions.forEach(each -> each.check()
-        .ifPresent(check -> out.printf(
-            "%-8s %-10d %-10d %-18s %-10d %-24s %s%n",
+        .ifPresent(check -> table.row(
             each.region().id(),
             check.getIndex(),
             check.getRevision(),
@@ -71,6 +68,7 @@ final class RegionTable {
             check.getCount(),
             Instant.ofEpochMilli(check.getAtMs()),
             each.down().isEmpty() ? "-" : each.down())));
+    table.print(out);
     regions.forEach(each -> each.check().ifPresent(check -> {
       String region = "region " + each.region().id();
       check

@@ -4,6 +4,8 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.cli.option.StandardOutput;
+import io.quorate.cli.text.Units;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.ShowHistoryResponse;
 import io.quorate.proto.StoreHistory;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -159,26 +162,29 @@ public final class SafepointCommand implements Runnable {
     out.println("newest revision     " + history.getRevision());
     out.println("compacted revision  " + history.getCompacted());
     out.println("GC safe point       " + history.getFloor());
+    boolean terminal = StandardOutput.isTerminal(out);
+    LongFunction<String> time =
+        millis -> terminal ? Units.duration(Duration.ofMillis(millis)) : millis / 1_000 + " s";
     String unit = history.getRetentionMode().equals("periodic")
-        ? Duration.ofMillis(history.getRetention()).toString()
+        ? (terminal
+            ? time.apply(history.getRetention())
+            : Duration.ofMillis(history.getRetention()).toString())
         : Long.toString(history.getRetention());
     out.println("retention           " + history.getRetentionMode() + " " + unit);
     history
         .getBarriersList()
         .forEach(barrier -> out.printf(
-            "barrier %s at %d by %s, %d s old, ends in %d s unless renewed%n",
+            "barrier %s at %d by %s, %s old, ends in %s unless renewed%n",
             barrier.getName(),
             barrier.getRevision(),
             barrier.getOwner(),
-            age(barrier) / 1_000,
-            barrier.getLeftMs() / 1_000));
-    out.printf(
-        "%-6s %-12s %-10s %-10s %-12s %s%n",
-        "store", "settled", "behind", "uncleaned", "removed", "lowest safe point");
+            time.apply(age(barrier)),
+            time.apply(barrier.getLeftMs())));
+    Table table = new Table("%-6s %-12s %-10s %-10s %-12s %s")
+        .row("store", "settled", "behind", "uncleaned", "removed", "lowest safe point");
     for (StoreStatus status : shown.stores()) {
       StoreHistory store = status.getStats().getHistory();
-      out.printf(
-          "%-6d %-12d %-10d %-10d %-12d %s%n",
+      table.row(
           status.getStore().getStoreId(),
           store.getSettled(),
           store.getBehind(),
@@ -188,5 +194,6 @@ public final class SafepointCommand implements Runnable {
               ? "-"
               : store.getSmallestFloor() + " of region " + store.getSmallestRegion());
     }
+    table.print(out);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.cli.text.Units;
 import io.quorate.proto.SchedulerStatus;
 import io.quorate.proto.SchedulersResponse;
 import java.time.Duration;
@@ -87,23 +88,26 @@ public final class SchedulerCommand implements Runnable {
         "schedulers",
         response.getSchedulersList().stream().map(SchedulerCommand::json).toList());
     output.print(json, out -> {
-      out.printf("%-32s %-22s %s%n", "scheduler", "state", "operators");
+      Table table = new Table("%-32s %-22s %s").row("scheduler", "state", "operators");
       for (SchedulerStatus each : response.getSchedulersList()) {
-        out.printf("%-32s %-22s %d%n", each.getName(), state(each), each.getRunning());
+        table.row(each.getName(), state(each), each.getRunning());
       }
+      table.print(out);
       if (!response.getPlanning()) {
         out.println("The PD leader waits for region heartbeats: nothing is scheduled yet.");
       }
     });
   }
 
-  private static String state(SchedulerStatus scheduler) {
-    if (!scheduler.getPaused()) {
-      return "active";
+  private static Table.Cell state(SchedulerStatus scheduler) {
+    long millis = scheduler.getPausedForMs();
+    if (scheduler.getPaused() && millis != 0) {
+      return Table.text(
+          "paused for " + (millis + 999) / 1_000 + " s",
+          "paused for " + Units.duration(Duration.ofMillis(millis)));
     }
-    return scheduler.getPausedForMs() == 0
-        ? "paused"
-        : "paused for " + (scheduler.getPausedForMs() + 999) / 1_000 + " s";
+    String state = scheduler.getPaused() ? "paused" : "active";
+    return Table.text(state, state);
   }
 
   private static Map<String, Object> json(SchedulerStatus scheduler) {

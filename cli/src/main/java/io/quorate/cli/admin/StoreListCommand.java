@@ -8,8 +8,10 @@ import io.quorate.console.json.StoreJson;
 import io.quorate.proto.StoreStatus;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -33,20 +35,35 @@ final class StoreListCommand implements Callable<Integer> {
   }
 
   static void print(PrintWriter out, List<StoreStatus> stores) {
-    out.printf(
-        "%-6s %-13s %-21s %-21s %-8s %-8s %-10s %s%n",
-        "store", "state", "clients", "peers", "regions", "leaders", "used", "labels");
-    stores.forEach(each -> out.printf(
-        "%-6d %-13s %-21s %-21s %-8d %-8d %-10d %s%n",
+    Table table = new Table("%-6s %-13s %-21s %-21s %-8s %-8s %-10s %s")
+        .row(
+            "store",
+            "state",
+            "clients",
+            "peers",
+            "regions",
+            "leaders",
+            Table.text("used", "disk used"),
+            "labels");
+    stores.forEach(each -> table.row(
         each.getStore().getStoreId(),
         each.getStore().getState(),
         each.getStore().getClientAddress(),
         each.getStore().getPeerAddress(),
         each.getStats().getRegionCount(),
         each.getStats().getLeaderCount(),
-        each.getStats().getUsedBytes(),
-        new TreeMap<>(each.getStore().getLabelsMap())
-            + (each.getStats().getOutOfSpace() ? " out of disk space: refuses writes" : "")
-            + (each.getStats().getDiskStalled() ? " disk stalled: serves no region" : "")));
+        Table.bytes(each.getStats().getUsedBytes()),
+        labelsAndFaults(each)));
+    table.print(out);
+  }
+
+  private static Table.Cell labelsAndFaults(StoreStatus store) {
+    Map<String, String> labels = new TreeMap<>(store.getStore().getLabelsMap());
+    String faults = (store.getStats().getOutOfSpace() ? " out of disk space: refuses writes" : "")
+        + (store.getStats().getDiskStalled() ? " disk stalled: serves no region" : "");
+    String list = labels.entrySet().stream()
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .collect(Collectors.joining(","));
+    return Table.text(labels + faults, (list.isEmpty() ? "-" : list) + faults);
   }
 }

@@ -17,10 +17,19 @@ import java.nio.file.Path;
 public final class StandardOutput extends PrintWriter {
   private static final int TYPE_BITS = 0170000;
   private static final int PIPE = 0010000;
+  private static final int CHARACTER_DEVICE = 0020000;
   private static final int REGULAR_FILE = 0100000;
 
   public StandardOutput() {
     super(System.out, true, UTF_8);
+  }
+
+  /**
+   * Returns whether a writer prints to a terminal. {@link System#console()} does not say this: it
+   * depends on the standard input, and on the version of Java.
+   */
+  public static boolean isTerminal(PrintWriter out) {
+    return out instanceof StandardOutput && type() == CHARACTER_DEVICE;
   }
 
   /** Writes bytes unchanged. */
