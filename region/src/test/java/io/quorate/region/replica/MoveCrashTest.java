@@ -225,16 +225,7 @@ class MoveCrashTest {
     try (TestStore from = new TestStore(sender, SharedStoreConfig.defaults())) {
       put(from.create(REGION.value(), RANGE), 2, "m");
       try (RangeSnapshot pinned = RangeSnapshot.of(from.store(), REGION)) {
-        assertThat(machine.refusal(pinned.description())).isEmpty();
-        try (ChunkedSnapshots.Receiver to =
-            machine.receive(Files.createTempDirectory(directory, "in"), pinned.description())) {
-          ChunkedSnapshots.Source chunks = pinned.chunks();
-          for (Optional<byte[]> next = chunks.next(); next.isPresent(); next = chunks.next()) {
-            to.accept(next.get());
-          }
-          to.finish();
-          return to;
-        }
+        return SnapshotTransfers.download(disk, machine, pinned);
       }
     }
   }

@@ -21,14 +21,13 @@ import io.quorate.raft.host.RaftConfig;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
-import io.quorate.region.storage.ApplySession;
+import io.quorate.region.storage.Entries;
 import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.ReplicaRecord;
@@ -362,16 +361,18 @@ class ReplicaLifecycleTest {
       RegionId region,
       Optional<RegionStore> whole) {
     return new ReplicaStateMachine(
-        new ReplicaStateMachine.Shared(
-            disk.store(),
-            new RangeClaims(disk.store()),
-            new SnapshotInstaller(disk.store(), disk.database()),
-            parts(),
-            new BackgroundBudget(),
-            lifecycleListener),
-        region,
-        new ReplicaId(1, region.value()),
-        whole);
+        shared(disk, lifecycleListener), region, new ReplicaId(1, region.value()), whole);
+  }
+
+  static ReplicaStateMachine.Shared shared(
+      TestStore disk, ReplicaStateMachine.LifecycleListener lifecycleListener) {
+    return new ReplicaStateMachine.Shared(
+        disk.store(),
+        new RangeClaims(disk.store()),
+        new SnapshotInstaller(disk.store(), disk.database()),
+        parts(),
+        new BackgroundBudget(),
+        lifecycleListener);
   }
 
   /** Creates the state after a failed installation whose files cannot be ingested. */
@@ -400,11 +401,8 @@ class ReplicaLifecycleTest {
   }
 
   static void put(RegionStore region, long index, String key) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put = new LoggedCommand(
-          index, 1, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.utf8("value")));
-      session.apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
-      session.commit();
-    }
+    LoggedCommand put = new LoggedCommand(
+        index, 1, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.utf8("value")));
+    Entries.applyAt(region, index, List.of(put));
   }
 }

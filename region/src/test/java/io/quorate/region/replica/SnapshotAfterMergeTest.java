@@ -13,7 +13,6 @@ import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.MergeStep;
@@ -23,14 +22,13 @@ import io.quorate.region.merge.MergeListener;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
-import io.quorate.region.storage.ApplySession;
+import io.quorate.region.storage.Entries;
 import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.SnapshotInstaller;
 import io.quorate.region.storage.SplitGroupSeeder;
 import io.quorate.region.storage.TestStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,12 +113,9 @@ class SnapshotAfterMergeTest {
   }
 
   private static void put(RegionStore region, long index, long version, String key) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put = new LoggedCommand(
-          index, version, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.utf8("at " + index)));
-      session.apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
-      session.commit();
-    }
+    LoggedCommand put = new LoggedCommand(
+        index, version, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.utf8("at " + index)));
+    Entries.applyAt(region, index, List.of(put));
   }
 
   private record Neighbours(RegionStore left, RegionStore right) {}
@@ -149,15 +144,12 @@ class SnapshotAfterMergeTest {
       left.changes().merge(4, 1, new MergeStep.Commit(3));
       put(left, 5, 2, "y");
       RangeSnapshot pinned = RangeSnapshot.of(awake.store(), LEFT);
-      Path files = Files.createTempDirectory(directory, "files");
-      pinned.write(files);
 
       RegionStore oldLeft = asleep.create(LEFT.value(), LOW);
       RegionStore oldRight = asleep.create(RIGHT.value(), HIGH);
       merge(oldLeft, oldRight);
       ReplicaStateMachine machine = machine(asleep, oldLeft);
-      assertThat(machine.refusal(pinned.description())).isEmpty();
-      machine.install(files, pinned.index(), pinned.term(), pinned.description(), batch -> {});
+      SnapshotTransfers.install(asleep, machine, pinned);
 
       assertThat(ended).containsExactly(RIGHT);
       assertThat(oldRight.isOver()).isTrue();
@@ -182,13 +174,10 @@ class SnapshotAfterMergeTest {
       awake.create(RIGHT.value(), HIGH);
       put(left, 2, 1, "a");
       RangeSnapshot pinned = RangeSnapshot.of(awake.store(), LEFT);
-      Path files = Files.createTempDirectory(directory, "files");
-      pinned.write(files);
       RegionStore oldLeft = asleep.create(LEFT.value(), LOW);
       RegionStore oldRight = asleep.create(RIGHT.value(), HIGH);
       ReplicaStateMachine machine = machine(asleep, oldLeft);
-      assertThat(machine.refusal(pinned.description())).isEmpty();
-      machine.install(files, pinned.index(), pinned.term(), pinned.description(), batch -> {});
+      SnapshotTransfers.install(asleep, machine, pinned);
 
       assertThat(ended).isEmpty();
       assertThat(oldRight.isOver()).isFalse();

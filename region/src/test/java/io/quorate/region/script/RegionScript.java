@@ -3,14 +3,13 @@ package io.quorate.region.script;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Validation;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
-import io.quorate.region.storage.ApplySession;
+import io.quorate.region.storage.Entries;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.TestStore;
@@ -65,17 +64,9 @@ final class RegionScript {
     if (invalid.isPresent()) {
       return Words.describe(new Outcome.Refused(invalid.get()));
     }
-    try (ApplySession session = region.begin()) {
-      LoggedCommand loggedCommand = new LoggedCommand(++revision, 1, IdempotencyKey.NONE, command);
-      Outcome outcome = session
-          .apply(
-              region.appliedIndex() + 1,
-              1,
-              LogCommands.of(region.descriptor().epoch(), List.of(loggedCommand)))
-          .get(0);
-      session.commit();
-      return Words.describe(outcome);
-    }
+    LoggedCommand loggedCommand = new LoggedCommand(++revision, 1, IdempotencyKey.NONE, command);
+    Outcome outcome = Entries.apply(region, List.of(loggedCommand)).get(0);
+    return Words.describe(outcome);
   }
 
   private String read(RangeQuery query) {

@@ -118,15 +118,12 @@ class IdleRegionsTest {
     private final SimWatcher watcher;
     private final int regions;
 
-    Watched(int regions, long featureLevel) {
+    Watched(int regions, int featureLevel) {
       this.regions = regions;
+      SimOracle oracle = new SimOracle(scheduler, 0, MILLISECOND / 10);
+      oracle.featureLevel = featureLevel;
       cluster = new SimRegions(
-          scheduler,
-          new SimOracle(scheduler, 0, MILLISECOND / 10),
-          SimFaults.none(),
-          DISKS.next(),
-          RegionHostConfig.defaults());
-      cluster.featureLevel = featureLevel;
+          scheduler, oracle, SimFaults.none(), DISKS.next(), RegionHostConfig.defaults());
       cluster.receivesIdleMessages = store -> true;
       cluster.electMissing();
       scheduler.runFor(SECOND / 10);

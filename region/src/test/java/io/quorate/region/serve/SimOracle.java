@@ -1,12 +1,12 @@
 package io.quorate.region.serve;
 
-import io.quorate.model.Protocol;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleException;
 import io.quorate.region.oracle.OracleMemory;
 import io.quorate.region.oracle.OracleState;
 import io.quorate.region.oracle.RevisionBatch;
+import io.quorate.region.storage.FeatureLevels;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,6 +22,9 @@ final class SimOracle {
   private long revision = 1;
   private long term = 1;
   private long delayedRevision;
+
+  /** The level of the cluster. It must be set before the stores are created. */
+  int featureLevel = FeatureLevels.NEWEST;
 
   /** What a PD member in the process of a store reports. */
   Supplier<Optional<OracleState>> unconfirmed = Optional::empty;
@@ -43,7 +46,7 @@ final class SimOracle {
   }
 
   OracleState state() {
-    return new OracleState(revision, 0, 0, Protocol.FEATURE_LEVEL_MAX, term);
+    return new OracleState(revision, 0, 0, featureLevel, term);
   }
 
   /**

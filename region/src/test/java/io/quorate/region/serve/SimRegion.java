@@ -30,6 +30,7 @@ import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.lease.SharedLeaseContext;
 import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.storage.SharedStore;
+import io.quorate.region.storage.TestStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ final class SimRegion {
   }
 
   private SharedStore shared(int store) {
-    return disks.get(store - 1).open();
+    return disks.get(store - 1).open(oracle.featureLevel);
   }
 
   private void create(int store) {
@@ -121,10 +122,12 @@ final class SimRegion {
   /** Starts a replica from the data in its database. */
   void start(int store) {
     SimDisk disk = disks.get(store - 1);
+    SharedStore shared = shared(store);
     RegionStateMachine machine = new RegionStateMachine(
-        shared(store).open(descriptor.id()),
+        shared.open(descriptor.id()),
         new RegionStateMachine.Parts(
             ApplyHook.NONE, NoSplitListener.INSTANCE, disk.untilCrash(scheduler)));
+    TestStore.count(shared);
     int life = lives.merge(store, 1, Integer::sum);
     SimOracle.Port port = oracle.port(machine.lastRevision());
     StoreServices around = new StoreServices(

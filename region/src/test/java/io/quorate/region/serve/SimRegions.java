@@ -49,6 +49,7 @@ import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.region.storage.SharedStore;
 import io.quorate.region.storage.SplitGroupSeeder;
+import io.quorate.region.storage.TestStore;
 import io.quorate.region.watch.WatchConnection;
 import io.quorate.region.watch.WatchFactory;
 import io.quorate.region.watch.WatchLimits;
@@ -111,7 +112,7 @@ final class SimRegions {
 
   private final Map<Integer, IdleRegions> idle = new HashMap<>();
 
-  long featureLevel = Protocol.FEATURE_LEVEL_MAX;
+  private final Map<Integer, SharedLeaseContext> leaseContexts = new TreeMap<>();
 
   /** The sizes of the messages about idle regions so far. */
   final List<Integer> idleMessages = new ArrayList<>();
@@ -193,7 +194,7 @@ final class SimRegions {
   private final Map<Integer, SharedStore> caches = new HashMap<>();
 
   private SharedStore shared(int store) {
-    return caches.computeIfAbsent(store, one -> disks.get(one - 1).open());
+    return caches.computeIfAbsent(store, one -> disks.get(one - 1).open(oracle.featureLevel));
   }
 
   SimGroup<EntryResult> group(RegionId id) {
@@ -261,7 +262,7 @@ final class SimRegions {
             throw new AssertionError("the replica stopped: " + reason);
           }
         },
-        sharedLeaseContext(),
+        leaseContexts.computeIfAbsent(store, this::newLeaseContext),
         loop(store, descriptor.id(), port),
         new SpaceGate(),
         new BatchCounter());
@@ -293,7 +294,7 @@ final class SimRegions {
     int life = life(store);
     return new IdleRegions(
         oracle.port(0),
-        () -> featureLevel,
+        () -> oracle.featureLevel,
         id -> host(store, id),
         (to, bytes) -> {
           if (life(store) == life) {
@@ -361,9 +362,21 @@ final class SimRegions {
     }
   }
 
-  private SharedLeaseContext sharedLeaseContext() {
+  private SharedLeaseContext newLeaseContext(int store) {
     SharedLeaseContext created = new SharedLeaseContext(leases, scheduler.nanos());
     created.connect((lease, range) -> ownerClient.register(lease, range), () -> {});
+    if (oracle.featureLevel >= Protocol.LEASE_HANDOVER) {
+      created
+          .times()
+          .connect((to, bytes) -> sendLater(
+              (int) to.value(),
+              delay -> scheduler.after(delay, () -> {
+                SharedLeaseContext there = leaseContexts.get((int) to.value());
+                if (there != null) {
+                  assertThat(there.times().onStoreMessage(store, bytes)).isTrue();
+                }
+              })));
+    }
     return created;
   }
 
@@ -405,6 +418,7 @@ final class SimRegions {
     resolvedRevisions.remove(store);
     loops.remove(store);
     idle.remove(store);
+    leaseContexts.remove(store);
     lives.set(store - 1, lives.get(store - 1) + 1);
     caches.remove(store);
     disks.get(store - 1).crash(scheduler);
@@ -577,6 +591,11 @@ final class SimRegions {
       }
 
       @Override
+      public long featureLevel() {
+        return oracle.featureLevel;
+      }
+
+      @Override
       public void sync() {
         disks.get(store - 1).sync();
       }
@@ -644,6 +663,12 @@ final class SimRegions {
     running.forEach(store -> List.copyOf(store.values()).forEach(RegionHost::tick));
     merging.values().forEach(MergeLoop::wake);
     idle.values().forEach(IdleRegions::tick);
+    leaseContexts.values().forEach(context -> context.times().tick(scheduler.nanos()));
+    caches.forEach((store, shared) -> {
+      if (isUp(store)) {
+        TestStore.count(shared);
+      }
+    });
     if (followers && ++ticks % TICKS_TO_RESOLVE == 0) {
       loops.forEach((store, regions) -> regions.forEach(
           (id, loop) -> host(store, id).ifPresent(one -> loop.wantAll(List.of(one)))));
@@ -657,6 +682,9 @@ final class SimRegions {
     for (RegionDescriptor region : onDisk(store)) {
       try (RegionChecksum sum = open(store, region.id()).sum(0, 0)) {
         sums.put(region.id(), sum.run());
+        assertThat(sum.wrongCounters())
+            .as("CountersAreExact on store %s", store)
+            .isEmpty();
       }
     }
     return sums;

@@ -8,7 +8,6 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.history.CleaningLimits;
@@ -103,10 +102,7 @@ class CompactionAfterGcTest {
           region.descriptor().epoch().version(),
           IdempotencyKey.NONE,
           Put.of(Bytes.utf8("k" + key), Bytes.wrap(new byte[valueBytes])));
-      ApplySession session = region.begin();
-      session.apply(
-          region.appliedIndex() + 1, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
-      session.commit();
+      Entries.apply(region, List.of(put));
     }
   }
 

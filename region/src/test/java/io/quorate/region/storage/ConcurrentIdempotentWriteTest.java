@@ -7,7 +7,6 @@ import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
@@ -55,15 +54,9 @@ final class ConcurrentIdempotentWriteTest {
   }
 
   private Outcome apply(long revision, IdempotencyKey idempotencyKey, Command command) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand loggedCommand = new LoggedCommand(
-          revision, region.descriptor().epoch().version(), idempotencyKey, command);
-      Outcome outcome = session
-          .apply(++index, 1, LogCommands.of(region.descriptor().epoch(), List.of(loggedCommand)))
-          .get(0);
-      session.commit();
-      return outcome;
-    }
+    LoggedCommand loggedCommand =
+        new LoggedCommand(revision, region.descriptor().epoch().version(), idempotencyKey, command);
+    return Entries.applyAt(region, ++index, List.of(loggedCommand)).get(0);
   }
 
   private static ReadWriteSet.Write write(Bytes key, int sub) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Restore;
@@ -91,15 +90,11 @@ final class CopiedChangesProperties {
     }
 
     void add(List<KeyVersion> versions) {
-      try (ApplySession session = region.begin()) {
-        LoggedCommand command =
-            new LoggedCommand(++revision, 1, IdempotencyKey.NONE, new Restore(versions, true));
-        assertThat(session.apply(
-                ++index, 1, LogCommands.of(region.descriptor().epoch(), List.of(command))))
-            .singleElement()
-            .isInstanceOf(Outcome.Done.class);
-        session.commit();
-      }
+      LoggedCommand command =
+          new LoggedCommand(++revision, 1, IdempotencyKey.NONE, new Restore(versions, true));
+      assertThat(Entries.applyAt(region, ++index, List.of(command)))
+          .singleElement()
+          .isInstanceOf(Outcome.Done.class);
     }
 
     List<KeyVersion> at(long revision) {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
@@ -45,8 +45,13 @@ class CountersTest {
 
   @BeforeEach
   void open() {
-    store = new TestStore(directory, SharedStoreConfig.defaults());
+    // The region is not counted yet, as after an upgrade.
+    store = new TestStore(directory, SharedStoreConfig.defaults(), Protocol.REGION_COUNTERS - 1);
     region = store.create(ID.value(), KeyRange.ALL);
+  }
+
+  private void upgrade() {
+    store.raiseFeatureLevel(FeatureLevels.NEWEST);
   }
 
   @AfterEach
@@ -67,9 +72,7 @@ class CountersTest {
             IdempotencyKey.NONE,
             Put.of(key(number), Bytes.wrap(new byte[10]))))
         .toList();
-    ApplySession session = to.begin();
-    session.apply(to.appliedIndex() + 1, 1, LogCommands.of(to.descriptor().epoch(), puts));
-    session.commit();
+    Entries.apply(to, puts);
   }
 
   /** Returns the number of scanned versions. */
@@ -119,7 +122,7 @@ class CountersTest {
     restart();
     assertThat(region.counters()).as("an older build may have run").isEmpty();
     assertThat(count()).isEqualTo(KEYS);
-    store.store().storeCounters();
+    upgrade();
     assertThat(count()).isZero();
 
     restart();
@@ -131,6 +134,7 @@ class CountersTest {
 
   @Test
   void writesAndRemovalsDuringACountAreIncludedOnce() {
+    upgrade();
     put(region, 0, KEYS);
     put(region, 0, 20);
     AtomicInteger scanned = new AtomicInteger();
@@ -147,6 +151,7 @@ class CountersTest {
 
   @Test
   void aSplitCountsOnlyTheNewRegion() {
+    upgrade();
     count();
     put(region, 0, KEYS);
     RegionStore part = splitAt(100);
@@ -160,6 +165,7 @@ class CountersTest {
 
   @Test
   void aPassAfterNewKeysReadsNothing() {
+    upgrade();
     count();
     put(region, 0, KEYS);
     raiseSafePoint(region);
@@ -171,7 +177,7 @@ class CountersTest {
 
   /** Leaves a part with ten changes to collect, and a parent with five. */
   private RegionStore splitAfterOverwrites() {
-    store.store().storeCounters();
+    upgrade();
     put(region, 0, KEYS);
     raiseSafePoint(region);
     finish(region.clean().orElseThrow());
@@ -209,7 +215,7 @@ class CountersTest {
 
   @Test
   void aCheckReportsWrongCountersAndHasThemCountedAgain() {
-    store.store().storeCounters();
+    upgrade();
     put(region, 0, 10);
     count();
     try (WriteBatch batch = new WriteBatch()) {

@@ -10,7 +10,6 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.raft.host.snapshot.ChunkedSnapshots;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.lease.Registration;
@@ -209,8 +208,6 @@ class DirectInstallTest {
 
   @Test
   void countersArriveWithTheirData() throws Exception {
-    from.store().storeCounters();
-    to.store().storeCounters();
     RegionStore region = from.store().opened(REGION).orElseThrow();
     region.counting().count(() -> {});
     pinned.close();
@@ -315,11 +312,8 @@ class DirectInstallTest {
     long index = region.appliedIndex() + 1;
     byte[] value = new byte[length];
     new Random(index).nextBytes(value);
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put = new LoggedCommand(
-          index, 1, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.wrap(value)));
-      session.apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
-      session.commit();
-    }
+    LoggedCommand put = new LoggedCommand(
+        index, 1, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.wrap(value)));
+    Entries.applyAt(region, index, List.of(put));
   }
 }

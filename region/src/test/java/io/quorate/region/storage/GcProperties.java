@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -25,12 +26,12 @@ import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.testing.Seeds;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,6 +123,8 @@ final class GcProperties {
     World(long seed, TestStore store) {
       this.random = new Random(seed);
       this.store = store;
+      // An earlier run may have ended with a restart.
+      store.learnFeatureLevel();
       long id = regions.incrementAndGet();
       Bytes prefix = Bytes.utf8("region-" + id + "/");
       this.commands = new Commands(random, prefix);
@@ -169,7 +172,7 @@ final class GcProperties {
     /** Counts the replica, and lets the feature level be known after some time. */
     void count(Part part) {
       if (random.nextBoolean()) {
-        store.store().storeCounters();
+        store.learnFeatureLevel();
       }
       part.region.counting().count(() -> {});
     }
@@ -290,7 +293,7 @@ final class GcProperties {
 
     /** Discards all state in memory, including the pass. */
     void restart() {
-      store.forget();
+      store.forgetWithFeatureLevel();
       for (Part part : parts) {
         part.region = store.store().open(part.region.descriptor().id());
         part.pass = Optional.empty();
@@ -299,25 +302,8 @@ final class GcProperties {
     }
 
     /** Replaces the replica with its own snapshot. A pass may be in progress. */
-    void replace(Part part) throws IOException {
-      Path to = Files.createTempDirectory(directory, "snapshot");
-      RegionId id = part.region.descriptor().id();
-      try (RangeSnapshot pinned = RangeSnapshot.of(store.store(), id)) {
-        pinned.write(to);
-        part.region.replace(() -> new SnapshotInstaller(store.store(), store.database())
-            .run(
-                to,
-                1,
-                Optional.of(part.region.descriptor().range()),
-                pinned.index(),
-                pinned.term(),
-                pinned.description(),
-                batch -> {}));
-      } catch (IOException e) {
-        throw e;
-      } catch (Exception e) {
-        throw new IllegalStateException(e);
-      }
+    void replace(Part part) throws Exception {
+      SnapshotTransfers.replace(store, store, part.region);
     }
 
     /**
@@ -338,7 +324,7 @@ final class GcProperties {
     /** Checks the newest versions as they are on disk, and their index. */
     void checkNewest(Part part) {
       for (Bytes key : part.model.history().keySet()) {
-        List<Version> kept = part.model.kept(key);
+        List<Version> kept = part.model.kept(key, store.featureLevel());
         assertThat(part.region.load(List.of(key)).get(0).orAbsent())
             .as("%s", key)
             .isEqualTo(kept.isEmpty() ? Version.NONE : kept.get(kept.size() - 1).orAbsent());
@@ -431,6 +417,30 @@ final class GcProperties {
       return revisions;
     }
 
+    /** Returns the versions that must remain after a complete pass. */
+    Map<Bytes, List<Version>> kept(Part part) {
+      Map<Bytes, List<Version>> all = new TreeMap<>();
+      part.model
+          .history()
+          .keySet()
+          .forEach(key -> all.put(key, part.model.kept(key, store.featureLevel())));
+      all.values().removeIf(List::isEmpty);
+      return all;
+    }
+
+    /** Runs a whole pass for a safe point at which there may be a change. */
+    void collectAtLastRevision(Part part) {
+      if (part.model.gcSafePoint() < part.model.lastRevision()) {
+        store.learnFeatureLevel();
+        raise(part, part.model.lastRevision());
+        part.pass = Optional.empty();
+        part.region.clean().ifPresent(pass -> {
+          while (!step(pass, part.region, 1 + random.nextInt(20))) {}
+          assertThat(stored(part)).isEqualTo(kept(part));
+        });
+      }
+    }
+
     /**
      * Raises all GC safe points to the maximum, removes all old versions, and checks that nothing
      * else is left.
@@ -440,6 +450,9 @@ final class GcProperties {
         if (part.model.lastRevision() == 0) {
           continue;
         }
+        if (random.nextBoolean()) {
+          collectAtLastRevision(part);
+        }
         raise(part, Long.MAX_VALUE);
         for (int i = 0;
             clean(part, 1 + random.nextInt(20)) || part.region.clean().isPresent();
@@ -447,13 +460,7 @@ final class GcProperties {
           assertThat(i).as("steps").isLessThan(100_000);
         }
         checkReads(part);
-        Map<Bytes, List<Version>> expected = new TreeMap<>();
-        for (Bytes key : part.model.history().keySet()) {
-          List<Version> kept = part.model.kept(key);
-          if (!kept.isEmpty()) {
-            expected.put(key, kept);
-          }
-        }
+        Map<Bytes, List<Version>> expected = kept(part);
         assertThat(stored(part)).isEqualTo(expected);
         count(part);
         assertThat(part.region.counters()).isPresent();
@@ -487,13 +494,14 @@ final class GcProperties {
     SharedStoreConfig config = new SharedStoreConfig(seed % 2 == 0 ? 0 : 1 << 20)
         .withLayout(seed % 3 == 0 ? TestStore.SMALL_LIMITS : LayoutLimits.DEFAULT);
     try (TestStore store = new TestStore(
-        Files.createTempDirectory(directory, "older"), config, TestStore.Layout.DATA_ONLY)) {
+        Files.createTempDirectory(directory, "older"), config, Protocol.FEATURE_LEVEL)) {
       World world = new World(seed, store);
       play(world, 30);
-      store.use(TestStore.Layout.HEAD_INDEX);
+      store.raiseFeatureLevel(
+          world.random.nextInt(Protocol.HEAD_INDEX, Protocol.VERSIONS_IN_PLACE));
       play(world, world.random.nextInt(40));
       world.markHotKey();
-      store.use(TestStore.Layout.IN_PLACE);
+      store.raiseFeatureLevel(FeatureLevels.of(seed, Protocol.VERSIONS_IN_PLACE));
       play(world, 60);
       store.reopen();
       world.restart();
@@ -572,25 +580,15 @@ final class GcProperties {
     // Move the entries to files that could be deleted as a whole.
     shared.database().db().compactRange(shared.database().family(StoreDatabase.CHANGES));
     RegionId id = part.region.descriptor().id();
-    Path files = Files.createTempDirectory(directory, "pinned");
     EtcdModel asPinned = part.model.split(part.region.descriptor());
     try (RangeSnapshot pinned = RangeSnapshot.of(shared, id);
         TestStore other = new TestStore(directory.resolve("other"), SharedStoreConfig.defaults())) {
       here.settle();
-      pinned.write(files);
-      new SnapshotInstaller(other.store(), other.database())
-          .run(
-              files,
-              1,
-              Optional.empty(),
-              pinned.index(),
-              pinned.term(),
-              pinned.description(),
-              batch -> {});
+      RegionStore copy = SnapshotTransfers.fill(other, pinned);
       World there = new World(2, other);
       there.parts.clear();
       there.revision = here.revision;
-      there.parts.add(new Part(other.store().open(id), asPinned));
+      there.parts.add(new Part(copy, asPinned));
       there.settle();
     }
   }

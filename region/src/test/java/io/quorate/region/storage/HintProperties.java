@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
@@ -18,15 +19,14 @@ import io.quorate.region.command.Put;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.HeadHints;
 import io.quorate.testing.Seeds;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -60,8 +60,8 @@ final class HintProperties {
     leaderStore = new TestStore(
         directory.resolve("leader"),
         SharedStoreConfig.defaults().withLayout(new LayoutLimits(80, 90, 1)));
-    followerStore = new TestStore(
-        directory.resolve("follower"), new SharedStoreConfig(0), TestStore.Layout.HEAD_INDEX);
+    followerStore =
+        new TestStore(directory.resolve("follower"), new SharedStoreConfig(0), Protocol.HEAD_INDEX);
     leader = leaderStore.create(ID.value(), KeyRange.ALL);
     follower = followerStore.create(ID.value(), KeyRange.ALL);
   }
@@ -78,9 +78,7 @@ final class HintProperties {
             ++revision, 1, new IdempotencyKey(5, revision, revision - 1, false), command))
         .toList();
     LogCommands entry = LogCommands.of(RegionEpoch.FIRST, logged);
-    ApplySession session = leader.begin();
-    expected.add(session.apply(leader.appliedIndex() + 1, 1, entry));
-    session.commit();
+    expected.add(Entries.apply(leader, logged));
     unapplied.add(new LogEntry(
         leader.appliedIndex(),
         1,
@@ -94,14 +92,7 @@ final class HintProperties {
   }
 
   private void sendSnapshot() throws Exception {
-    Path files = Files.createTempDirectory(directory, "snapshot");
-    SnapshotInstaller installer =
-        new SnapshotInstaller(followerStore.store(), followerStore.database());
-    try (RangeSnapshot pinned = RangeSnapshot.of(leaderStore.store(), ID)) {
-      pinned.write(files);
-      follower.replace(() -> installer.run(
-          files, 1, Optional.empty(), pinned.index(), 1, pinned.description(), batch -> {}));
-    }
+    SnapshotTransfers.replace(leaderStore, followerStore, follower);
     unapplied.clear();
     expected.clear();
   }
@@ -119,7 +110,7 @@ final class HintProperties {
               .toList(),
           read.get(random.nextInt(Math.min(read.size(), random.nextBoolean() ? 2 : 14))));
       if (step == 40) {
-        followerStore.use(TestStore.Layout.IN_PLACE);
+        followerStore.raiseFeatureLevel(FeatureLevels.NEWEST);
       }
       if (step % 110 == 0) {
         sendSnapshot();

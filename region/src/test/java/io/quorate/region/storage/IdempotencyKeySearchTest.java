@@ -9,7 +9,6 @@ import io.quorate.model.SequentialKeys;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
@@ -72,12 +71,7 @@ final class IdempotencyKeySearchTest {
   }
 
   private List<Outcome> apply(List<LoggedCommand> commands) {
-    try (ApplySession session = region.begin()) {
-      List<Outcome> outcomes =
-          session.apply(++index, 1, LogCommands.of(region.descriptor().epoch(), commands));
-      session.commit();
-      return outcomes;
-    }
+    return Entries.applyAt(region, ++index, commands);
   }
 
   private IdempotencyKeySearch search() {

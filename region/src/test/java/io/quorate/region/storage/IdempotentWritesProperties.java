@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -14,7 +15,6 @@ import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DedupeView;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Outcome;
@@ -22,16 +22,14 @@ import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.Txn;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.testing.Seeds;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -63,7 +61,7 @@ final class IdempotentWritesProperties {
           directory.resolve("store-" + i),
           SharedStoreConfig.defaults()
               .withLayout(i == 2 ? TestStore.SMALL_LIMITS : LayoutLimits.DEFAULT),
-          i == 1 ? TestStore.Layout.DATA_ONLY : TestStore.Layout.HEAD_INDEX));
+          Protocol.FEATURE_LEVEL));
     }
   }
 
@@ -124,6 +122,11 @@ final class IdempotentWritesProperties {
     long nextRegion = 100;
 
     World(long seed) {
+      // On odd seeds the stores learn of an upgrade one by one.
+      for (int i = 0; i < stores.size(); i++) {
+        int older = i == 1 ? Protocol.FEATURE_LEVEL : Protocol.HEAD_INDEX;
+        stores.get(i).raiseFeatureLevel(seed % 2 == 0 ? FeatureLevels.NEWEST : older);
+      }
       random = new Random(seed);
       prefix = Bytes.utf8("seed-" + seed + "/");
       commands = new Commands(random, prefix);
@@ -205,11 +208,7 @@ final class IdempotentWritesProperties {
       List<Outcome> expected = new ArrayList<>();
       List<List<Outcome>> actual = new ArrayList<>();
       for (RegionStore replica : replicas) {
-        LogCommands entry = LogCommands.of(replica.descriptor().epoch(), batch);
-        try (ApplySession session = replica.begin()) {
-          actual.add(session.apply(index, 1, entry));
-          session.commit();
-        }
+        actual.add(Entries.applyAt(replica, index, batch));
       }
       for (int i = 0; i < batch.size(); i++) {
         Outcome real = actual.get(0).get(i);
@@ -230,7 +229,7 @@ final class IdempotentWritesProperties {
     void convert() {
       int store = random.nextInt(stores.size());
       if (random.nextInt(6) == 0) {
-        stores.get(store).use(TestStore.Layout.IN_PLACE);
+        stores.get(store).raiseFeatureLevel(FeatureLevels.NEWEST);
       }
       replicas.get(store).indexHeads().ifPresent(indexer -> indexer.step(1 + random.nextInt(14)));
     }
@@ -305,7 +304,7 @@ final class IdempotentWritesProperties {
     for (int step = 0; step < STEPS; step++) {
       world.restart(1);
       if (world.random.nextInt(12) == 0) {
-        snapshot(world, step);
+        SnapshotTransfers.replace(stores.get(0), stores.get(2), world.replicas.get(2));
       }
       if (world.random.nextInt(15) == 0) {
         world.raiseGcSafePoint();
@@ -327,40 +326,11 @@ final class IdempotentWritesProperties {
     }
   }
 
-  private void snapshot(World world, int step) throws Exception {
-    Path files = Files.createDirectory(directory.resolve("snapshot-" + step));
-    TestStore from = stores.get(0);
-    TestStore to = stores.get(2);
-    try (RangeSnapshot pinned = RangeSnapshot.of(from.store(), REGION)) {
-      pinned.write(files);
-      RegionStore target = world.replicas.get(2);
-      target.replace(() -> install(to, files, pinned));
-    }
-  }
-
-  private static void install(TestStore to, Path files, RangeSnapshot pinned) throws IOException {
-    try {
-      new SnapshotInstaller(to.store(), to.database())
-          .run(
-              files,
-              9,
-              Optional.empty(),
-              pinned.index(),
-              pinned.term(),
-              pinned.description(),
-              batch -> {});
-    } catch (IOException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IOException(e);
-    }
-  }
-
   /** Idempotency keys after a split and a merge. */
   @Seeds(15)
   void writeIsDeduplicatedAfterSplitAndMerge(long seed) {
     World world = new World(seed);
-    stores.get(0).use(TestStore.Layout.IN_PLACE);
+    stores.get(0).raiseFeatureLevel(FeatureLevels.NEWEST);
     Bytes key = world.commands.key();
     Put put = new Put(key, Bytes.utf8("once"), 0, true, false, false);
     IdempotencyKey idempotencyKey = new IdempotencyKey(5, 1, 1, false);
@@ -388,11 +358,7 @@ final class IdempotentWritesProperties {
     world.index++;
     List<Outcome> outcomes = new ArrayList<>();
     for (RegionStore replica : world.replicas) {
-      try (ApplySession session = replica.begin()) {
-        outcomes.addAll(session.apply(
-            world.index, 1, LogCommands.of(replica.descriptor().epoch(), List.of(loggedCommand))));
-        session.commit();
-      }
+      outcomes.addAll(Entries.applyAt(replica, world.index, List.of(loggedCommand)));
     }
     return outcomes;
   }

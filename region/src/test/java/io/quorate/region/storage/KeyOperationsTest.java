@@ -72,11 +72,7 @@ final class KeyOperationsTest {
     LogCommands entry = LogCommands.of(
         region.descriptor().epoch(), List.of(new LoggedCommand(revision, 1, key, command)));
     assertThat(LogCodec.decode(LogCodec.encode(entry))).isEqualTo(entry);
-    Outcome outcome;
-    try (ApplySession session = region.begin()) {
-      outcome = session.apply(++index, 1, entry).get(0);
-      session.commit();
-    }
+    Outcome outcome = Entries.applyAt(region, ++index, entry.commands()).get(0);
     // Later commands must find everything on disk.
     store.forget();
     region = store.store().open(new RegionId(7));
@@ -137,10 +133,7 @@ final class KeyOperationsTest {
         new LoggedCommand(9, 1, IdempotencyKey.NONE, add(1)),
         new LoggedCommand(10, 1, IdempotencyKey.NONE, new Update(KEY, add(1).change(), true, 0)),
         new LoggedCommand(11, 1, IdempotencyKey.NONE, expire(8)));
-    try (ApplySession session = region.begin()) {
-      session.apply(++index, 1, LogCommands.of(region.descriptor().epoch(), commands));
-      session.commit();
-    }
+    Entries.applyAt(region, ++index, commands);
     assertThat(region.newest(KEY).value()).isEqualTo(Bytes.utf8("3"));
     apply(12, expire(9));
     assertThat(region.newest(KEY).isLive()).isFalse();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.DataLossException;
 import io.quorate.region.command.AdvanceGcSafePoint;
@@ -263,7 +264,7 @@ class LayoutTest {
   void theConversionDoesNotReviveAVersionThatOutlivedItsKey(@TempDir Path older)
       throws RocksDBException {
     store.close();
-    store = new TestStore(older, new SharedStoreConfig(0), TestStore.Layout.HEAD_INDEX);
+    store = new TestStore(older, new SharedStoreConfig(0), Protocol.HEAD_INDEX);
     region = store.create(ID.value(), KeyRange.ALL);
     evaluate(IntStream.of(1), 10).commit();
     Bytes key = put(1, 0).key();
@@ -272,7 +273,7 @@ class LayoutTest {
         .db()
         .delete(store.database().family(StoreDatabase.HEADS), HeadIndex.storageKey(key));
 
-    store.use(TestStore.Layout.IN_PLACE);
+    store.raiseFeatureLevel(FeatureLevels.NEWEST);
     TestStore.index(region);
 
     assertThat(region.newest(key).isLive()).isFalse();

@@ -20,13 +20,12 @@ import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.lease.RepairLeases;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.StoreDatabase;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -185,21 +184,8 @@ final class LeaseRecordsTest {
   }
 
   private RegionStore fromSnapshot() throws Exception {
-    TestStore other = newDisk();
-    RegionStore replica = other.create(ID.value(), KeyRange.ALL);
-    Path files = Files.createTempDirectory(directory, "snapshot");
-    SnapshotInstaller installer = new SnapshotInstaller(other.store(), other.database());
     try (RangeSnapshot pinned = RangeSnapshot.of(disk.store(), ID)) {
-      pinned.write(files);
-      replica.replace(() -> installer.run(
-          files,
-          1,
-          Optional.of(KeyRange.ALL),
-          pinned.index(),
-          1,
-          pinned.description(),
-          batch -> {}));
+      return SnapshotTransfers.fill(newDisk(), pinned);
     }
-    return replica;
   }
 }

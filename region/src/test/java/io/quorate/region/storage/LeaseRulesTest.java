@@ -11,7 +11,6 @@ import io.quorate.proto.RefusalCode;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
@@ -60,14 +59,9 @@ class LeaseRulesTest {
         region.descriptor().epoch().version(),
         IdempotencyKey.NONE,
         command);
-    try (ApplySession session = region.begin()) {
-      List<Outcome> outcomes = session.apply(
-          region.appliedIndex() + 1,
-          TERM,
-          LogCommands.of(region.descriptor().epoch(), List.of(logged)));
-      session.commit();
-      return outcomes.get(0);
-    }
+    return Entries.apply(
+            region, Entries.at(region, region.appliedIndex() + 1, TERM, List.of(logged)))
+        .get(0);
   }
 
   private static void isDone(Command command) {

@@ -13,7 +13,6 @@ import io.quorate.raft.GroupSeed;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Outcome;
@@ -25,15 +24,14 @@ import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.command.txn.ResolveLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,15 +75,9 @@ final class LocksOnDiskTest {
   }
 
   private Outcome apply(RegionStore to, long revision, Command command) {
-    try (ApplySession session = to.begin()) {
-      LoggedCommand loggedCommand = new LoggedCommand(
-          revision, to.descriptor().epoch().version(), IdempotencyKey.NONE, command);
-      Outcome outcome = session
-          .apply(++index, 1, LogCommands.of(to.descriptor().epoch(), List.of(loggedCommand)))
-          .get(0);
-      session.commit();
-      return outcome;
-    }
+    LoggedCommand loggedCommand = new LoggedCommand(
+        revision, to.descriptor().epoch().version(), IdempotencyKey.NONE, command);
+    return Entries.applyAt(to, ++index, List.of(loggedCommand)).get(0);
   }
 
   /** Write-locks a and x, and read-locks d to t. The primary is a. */
@@ -246,11 +238,7 @@ final class LocksOnDiskTest {
     try (RangeSnapshot pinned =
             RangeSnapshot.of(disk.store(), region.descriptor().id());
         TestStore to = new TestStore(directory.resolve("two"), SharedStoreConfig.defaults())) {
-      Path files = Files.createTempDirectory(directory, "files");
-      pinned.write(files);
-      new SnapshotInstaller(to.store(), to.database())
-          .run(files, 9, Optional.empty(), pinned.index(), 1, pinned.description(), batch -> {});
-      RegionStore copy = to.store().open(region.descriptor().id());
+      RegionStore copy = SnapshotTransfers.fill(to, pinned);
       sameLocks(copy.locks(), region.locks(), KeyRange.ALL);
       assertThat(copy.locks().write(X)).isNotNull();
       assertThat(copy.locks().record(A, TXN)).isNotNull();

@@ -13,7 +13,6 @@ import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.MergeStep;
@@ -81,15 +80,9 @@ final class MergeWriteTest {
 
   private static Outcome put(
       RegionStore region, long index, long revision, long version, Bytes key) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put = new LoggedCommand(
-          revision, version, IdempotencyKey.NONE, Put.of(key, Bytes.utf8("at " + revision)));
-      Outcome outcome = session
-          .apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)))
-          .get(0);
-      session.commit();
-      return outcome;
-    }
+    LoggedCommand put = new LoggedCommand(
+        revision, version, IdempotencyKey.NONE, Put.of(key, Bytes.utf8("at " + revision)));
+    return Entries.applyAt(region, index, List.of(put)).get(0);
   }
 
   private static Outcome prepare(RegionStore left, RegionStore right) {
@@ -136,17 +129,10 @@ final class MergeWriteTest {
       RegionStore clone = store.create(RIGHT.value(), NamespaceKeys.range(2));
       for (RegionStore region : List.of(shop, clone)) {
         long revision = 10 * region.descriptor().id().value();
-        try (ApplySession session = region.begin()) {
-          Command attach =
-              new LeaseKeyCommand.Attach(1, revision, region.descriptor().range(), revision);
-          session.apply(
-              2,
-              1,
-              LogCommands.of(
-                  region.descriptor().epoch(),
-                  List.of(new LoggedCommand(revision, 1, IdempotencyKey.NONE, attach))));
-          session.commit();
-        }
+        Command attach =
+            new LeaseKeyCommand.Attach(1, revision, region.descriptor().range(), revision);
+        Entries.applyAt(
+            region, 2, List.of(new LoggedCommand(revision, 1, IdempotencyKey.NONE, attach)));
       }
       try (WriteBatch batch = new WriteBatch()) {
         store.families().putMeta(batch, RegionMeta.MIN_START, RIGHT, RegionMeta.number(77));
@@ -158,6 +144,7 @@ final class MergeWriteTest {
       prepare(shop, clone);
       freeze(clone);
       shop.changes().merge(4, 1, new MergeStep.CommitDiscarding(3));
+      TestStore.count(store.store());
 
       assertThat(shop.descriptor().range().end()).isEqualTo(NamespaceKeys.prefix(3));
       assertThat(ownRecords(store)).isEqualTo(before);
@@ -223,16 +210,11 @@ final class MergeWriteTest {
   @Test
   void aFailedWriteOfTheCommitLeavesBothAsTheyWere() {
     boolean[] fails = {false};
-    SharedStore fragile = new SharedStore(
-        disk.database().db(),
-        disk.database()::family,
-        batch -> {
-          if (fails[0]) {
-            throw new Crash();
-          }
-          disk.database().write(batch);
-        },
-        SharedStoreConfig.defaults());
+    SharedStore fragile = disk.observed(batch -> {
+      if (fails[0]) {
+        throw new Crash();
+      }
+    });
     RegionStore one = fragile.open(LEFT);
     RegionStore other = fragile.open(RIGHT);
     prepare(one, other);

@@ -76,6 +76,10 @@ final class RandomLog {
     return Math.max(1, revision - random.nextInt(40));
   }
 
+  long unusedRevision() {
+    return ++revision;
+  }
+
   LoggedCommand next() {
     if (!sent.isEmpty() && random.nextInt(6) == 0) {
       return duplicate();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
+import io.quorate.raft.LogEntry;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
@@ -94,27 +95,27 @@ final class RegionStoreProperties {
       region = store.store().open(region.descriptor().id());
     }
 
-    /** Applies some entries in one session and compares the outcomes. */
+    /** Applies some entries in one batch and compares the outcomes. */
     void step(int entries) {
       List<Outcome> expected = new ArrayList<>();
-      List<Outcome> actual = new ArrayList<>();
+      List<LogEntry> log = new ArrayList<>();
       long index = region.appliedIndex();
-      try (ApplySession session = region.begin()) {
-        for (int i = 0; i < entries; i++) {
-          List<LoggedCommand> batch = new ArrayList<>();
-          for (int j = 1 + random.nextInt(4); j > 0; j--) {
-            LoggedCommand loggedCommand = draw();
-            batch.add(loggedCommand);
-            expected.add(model.apply(loggedCommand));
-          }
-          LogCommands entry = LogCommands.of(region.descriptor().epoch(), batch);
-          assertThat(LogCodec.decode(LogCodec.encode(entry))).isEqualTo(entry);
-          index += 1 + random.nextInt(2);
-          actual.addAll(session.apply(index, 1, LogCodec.decode(LogCodec.encode(entry))));
+      for (int i = 0; i < entries; i++) {
+        List<LoggedCommand> batch = new ArrayList<>();
+        for (int j = 1 + random.nextInt(4); j > 0; j--) {
+          LoggedCommand loggedCommand = draw();
+          batch.add(loggedCommand);
+          expected.add(model.apply(loggedCommand));
         }
-        session.commit();
+        LogCommands entry = LogCommands.of(region.descriptor().epoch(), batch);
+        assertThat(LogCodec.decode(LogCodec.encode(entry))).isEqualTo(entry);
+        index += 1 + random.nextInt(2);
+        log.add(Entries.at(region, index, 1, batch));
       }
-      assertThat(actual).isEqualTo(expected);
+      assertThat(Entries.apply(region, region.applyBytes(), log).stream()
+              .flatMap(List::stream)
+              .toList())
+          .isEqualTo(expected);
       assertThat(region.appliedIndex()).isEqualTo(index);
     }
 

@@ -59,12 +59,9 @@ final class RegionStoreTest {
   }
 
   private static void put(RegionStore region, long index, long revision, String value) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put =
-          new LoggedCommand(revision, 1, IdempotencyKey.NONE, Put.of(KEY, Bytes.utf8(value)));
-      session.apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
-      session.commit();
-    }
+    LoggedCommand put =
+        new LoggedCommand(revision, 1, IdempotencyKey.NONE, Put.of(KEY, Bytes.utf8(value)));
+    Entries.applyAt(region, index, List.of(put));
   }
 
   private void overwrite(String family, byte[] key, int at) throws RocksDBException {
@@ -79,14 +76,8 @@ final class RegionStoreTest {
 
   @Test
   void aCorruptVersionIsNeverServed() throws RocksDBException {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand replacing = new LoggedCommand(99, 1, IdempotencyKey.NONE, Put.of(KEY, KEY));
-      session.apply(
-          region.appliedIndex() + 1,
-          1,
-          LogCommands.of(region.descriptor().epoch(), List.of(replacing)));
-      session.commit();
-    }
+    LoggedCommand replacing = new LoggedCommand(99, 1, IdempotencyKey.NONE, Put.of(KEY, KEY));
+    Entries.apply(region, List.of(replacing));
     overwrite("data", VersionKey.encode(Keyspace.USER, KEY, 5, 0, false), 12);
     region = store.store().open(new RegionId(7));
     assertThatThrownBy(

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
@@ -30,11 +31,11 @@ import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.HeadHints;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.testing.Seeds;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,15 +84,13 @@ final class ReplayProperties {
 
   @BeforeEach
   void open() {
-    referenceDisk = disk(
-        new SharedStoreConfig(0).withLayout(TestStore.SMALL_LIMITS), TestStore.Layout.IN_PLACE);
+    referenceDisk =
+        disk(new SharedStoreConfig(0).withLayout(TestStore.SMALL_LIMITS), FeatureLevels.NEWEST);
     reference = referenceDisk.create(ID.value(), KeyRange.ALL);
-    referenceDisk.store().storeCounters();
-    TestStore.count(referenceDisk.store());
   }
 
-  private TestStore disk(SharedStoreConfig config, TestStore.Layout layout) {
-    disks.add(new TestStore(directory.resolve("disk-" + disks.size()), config, layout));
+  private TestStore disk(SharedStoreConfig config, int featureLevel) {
+    disks.add(new TestStore(directory.resolve("disk-" + disks.size()), config, featureLevel));
     return disks.get(disks.size() - 1);
   }
 
@@ -100,17 +99,16 @@ final class ReplayProperties {
     disks.forEach(TestStore::close);
   }
 
-  @Seeds(5)
+  @Seeds(12)
   void replicasThatDifferInEverythingLocalReachTheSameState(long seed) throws Exception {
     Random random = new Random(seed);
     SharedStoreConfig cached = SharedStoreConfig.defaults().withApplyBytes(random.nextInt(2_000));
     List<Replica> replicas = List.of(
-        new Replica(
-            disk(cached.withLayout(TestStore.SMALL_LIMITS), TestStore.Layout.IN_PLACE), random),
+        new Replica(disk(cached.withLayout(TestStore.SMALL_LIMITS), FeatureLevels.NEWEST), random),
         new Replica(
             disk(
                 cached.withCacheBytes(0).withIngestBytes(1),
-                List.of(TestStore.Layout.values()).get(random.nextInt(3))),
+                FeatureLevels.older(random.nextInt(), Protocol.FEATURE_LEVEL)),
             random));
     RandomLog commands = new RandomLog(random, reference);
     List<HeadHints> hints = new ArrayList<>();
@@ -127,6 +125,12 @@ final class ReplayProperties {
         replica.step();
       }
     }
+    // What a pass removes at the safe point depends on its time and level. The next one evens it
+    // out.
+    append(List.of(put(commands.unusedRevision(), Bytes.utf8("last"))), HeadHints.NONE);
+    replicas.forEach(Replica::catchUp);
+    replicas.forEach(replica -> replica.disk.raiseFeatureLevel(FeatureLevels.NEWEST));
+    append(ControlCodec.encode(new AdvanceGcSafePoint(reference.gcSafePoint() + 1)));
     collectGarbage(reference);
     referenceDisk.checkCounters(reference);
     for (Replica replica : replicas) {
@@ -162,7 +166,7 @@ final class ReplayProperties {
     HeadHints outdated = reference.hints().read(List.of(key));
     append(List.of(put(3, key), put(4, other), put(5, other)), HeadHints.NONE);
     append(List.of(put(6, key)), outdated);
-    TestStore disk = disk(new SharedStoreConfig(0), TestStore.Layout.IN_PLACE);
+    TestStore disk = disk(new SharedStoreConfig(0), FeatureLevels.NEWEST);
     Replica replica = new Replica(disk, new Random(1));
 
     try (SharedStore failing = disk.observed(batch -> {
@@ -449,9 +453,6 @@ final class ReplayProperties {
 
     /** Applies entries until a random write fails. */
     private void crash() {
-      if (!disk.store().database().hasVersionsInPlace()) {
-        return;
-      }
       int[] writes = {random.nextInt(25)};
       try (SharedStore failing = disk.observed(batch -> {
         if (writes[0]-- == 0) {
@@ -469,12 +470,12 @@ final class ReplayProperties {
     }
 
     private void reopen() {
-      disk.forget();
+      disk.forgetWithFeatureLevel();
       if (random.nextInt(10) == 0) {
-        disk.use(TestStore.Layout.IN_PLACE);
+        disk.raiseFeatureLevel(FeatureLevels.NEWEST);
       }
       if (random.nextBoolean()) {
-        disk.store().storeCounters();
+        disk.learnFeatureLevel();
       }
       region = disk.store().open(ID);
       count("stored counters", region.counters().isPresent());
@@ -484,19 +485,9 @@ final class ReplayProperties {
     }
 
     private void installSnapshot() throws Exception {
-      Path files = Files.createTempDirectory(directory, "snapshot");
-      SnapshotInstaller installer = new SnapshotInstaller(disk.store(), disk.database());
-      try (RangeSnapshot pinned = RangeSnapshot.of(referenceDisk.store(), ID)) {
-        pinned.write(files);
-        region.replace(() -> installer.run(
-            files,
-            1,
-            Optional.of(KeyRange.ALL),
-            pinned.index(),
-            1,
-            pinned.description(),
-            batch -> {}));
-      }
+      SnapshotTransfers.replace(referenceDisk, disk, region);
+      // The sender has proven the level.
+      disk.raiseFeatureLevel(referenceDisk.featureLevel());
     }
 
     private long oneOf(long... choices) {

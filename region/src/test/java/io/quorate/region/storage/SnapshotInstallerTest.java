@@ -7,7 +7,6 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.storage.column.RegionColumnRanges;
@@ -223,12 +222,9 @@ class SnapshotInstallerTest {
   }
 
   private static void put(RegionStore region, long index, String key, String value) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put = new LoggedCommand(
-          index, 1, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.utf8(value)));
-      session.apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
-      session.commit();
-    }
+    LoggedCommand put = new LoggedCommand(
+        index, 1, IdempotencyKey.NONE, Put.of(Bytes.utf8(key), Bytes.utf8(value)));
+    Entries.applyAt(region, index, List.of(put));
   }
 
   /** Returns all records of the range, as text. */

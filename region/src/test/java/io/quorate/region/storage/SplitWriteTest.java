@@ -12,7 +12,6 @@ import io.quorate.model.StoreId;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
@@ -82,15 +81,9 @@ final class SplitWriteTest {
 
   private static Outcome put(
       RegionStore region, long index, long revision, long epochVersion, Bytes key) {
-    try (ApplySession session = region.begin()) {
-      LoggedCommand put = new LoggedCommand(
-          revision, epochVersion, IdempotencyKey.NONE, Put.of(key, Bytes.utf8("at " + revision)));
-      Outcome outcome = session
-          .apply(index, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)))
-          .get(0);
-      session.commit();
-      return outcome;
-    }
+    LoggedCommand put = new LoggedCommand(
+        revision, epochVersion, IdempotencyKey.NONE, Put.of(key, Bytes.utf8("at " + revision)));
+    return Entries.applyAt(region, index, List.of(put)).get(0);
   }
 
   private static Split split() {

@@ -7,6 +7,7 @@ import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.raft.host.snapshot.ChunkedSnapshots;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.region.mvcc.KeyVersion;
@@ -26,54 +27,42 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
-/** A shared store on a real database in a directory, for tests. Can be reopened. */
+/**
+ * A shared store on a real database in a directory, for tests. Can be reopened. It has the formats
+ * of the newest feature level, unless a test names another.
+ */
 public final class TestStore implements AutoCloseable {
-  /** What the feature level allows a store. */
-  enum Layout {
-    DATA_ONLY,
-    HEAD_INDEX,
-    IN_PLACE
-  }
 
   /**
    * Limits with which the values of {@link Commands} are in heads, in {@code data} and in blob
    * files.
    */
-  static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50, 1);
+  public static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50, 1);
 
   private final Path directory;
   private final SharedStoreConfig config;
-  private final RaftDatabaseConfig sizes;
+  private int featureLevel;
   private RaftDatabase database;
   private SharedStore store;
 
   public TestStore(Path directory, SharedStoreConfig config) {
-    this(directory, config, Layout.IN_PLACE);
+    this(directory, config, FeatureLevels.NEWEST);
   }
 
-  TestStore(Path directory, SharedStoreConfig config, Layout layout) {
-    this(directory, config, layout, RaftDatabaseConfig.defaults());
-  }
-
-  private TestStore(
-      Path directory, SharedStoreConfig config, Layout layout, RaftDatabaseConfig sizes) {
+  public TestStore(Path directory, SharedStoreConfig config, int featureLevel) {
     this.directory = directory;
     this.config = config;
-    this.sizes = sizes;
-    this.database = RaftDatabase.open(directory, StoreFamilies.all(), sizes);
+    this.database = RaftDatabase.open(directory, StoreFamilies.all(), config.database());
     this.store = SharedStore.on(database, config);
-    use(layout);
+    raiseFeatureLevel(featureLevel);
   }
 
-  /** Opens a store whose replayable writes bypass the write-ahead log, as on a server. */
+  /** Opens a store whose replayable writes bypass the write-ahead log, as on a busy server. */
   public static TestStore withWalBypass(Path directory) {
-    TestStore store = new TestStore(
+    return new TestStore(
         directory,
-        SharedStoreConfig.defaults(),
-        Layout.IN_PLACE,
-        RaftDatabaseConfig.defaults().withWalBypassAfterBytes(0));
-    store.database.useSegments();
-    return store;
+        SharedStoreConfig.defaults()
+            .withDatabase(RaftDatabaseConfig.defaults().withWalBypassAfterBytes(0)));
   }
 
   /** Opens a copy of the files as a killed process would leave them. */
@@ -86,15 +75,22 @@ public final class TestStore implements AutoCloseable {
     } finally {
       database.db().continueBackgroundWork();
     }
-    return new TestStore(image, config, Layout.IN_PLACE, sizes);
+    return new TestStore(image, config, featureLevel);
   }
 
-  void use(Layout layout) {
-    switch (layout) {
-      case DATA_ONLY -> {}
-      case HEAD_INDEX -> store.useHeadIndex(database);
-      case IN_PLACE -> store.useVersionsInPlace(database);
-    }
+  /** Raises the cluster's level unless it is higher, and reports it to the store. */
+  public void raiseFeatureLevel(int level) {
+    featureLevel = Math.max(featureLevel, level);
+    learnFeatureLevel();
+  }
+
+  /** Reports the cluster's level to the store, as each heartbeat does. */
+  void learnFeatureLevel() {
+    store.useFormatsOf(database, featureLevel);
+  }
+
+  public int featureLevel() {
+    return featureLevel;
   }
 
   public SharedStore store() {
@@ -112,8 +108,8 @@ public final class TestStore implements AutoCloseable {
   /** Closes and opens the database, like a restart of the process. */
   public void reopen() {
     close();
-    database = RaftDatabase.open(directory, StoreFamilies.all(), sizes);
-    store = SharedStore.on(database, config);
+    database = RaftDatabase.open(directory, StoreFamilies.all(), config.database());
+    forget();
   }
 
   /**
@@ -121,6 +117,12 @@ public final class TestStore implements AutoCloseable {
    * restart.
    */
   public void forget() {
+    forgetWithFeatureLevel();
+    learnFeatureLevel();
+  }
+
+  /** Like {@link #forget}, for a server that has not had its first heartbeat yet. */
+  void forgetWithFeatureLevel() {
     store.close();
     store = SharedStore.on(database, config);
   }
@@ -131,7 +133,7 @@ public final class TestStore implements AutoCloseable {
   SharedStore observed(Consumer<WriteBatch> beforeWrite) {
     SharedStore observed = new SharedStore(
         database.db(), database::family, beforeWrite.andThen(database::write), config);
-    observed.useVersionsInPlace(database);
+    observed.useFormatsOf(database, featureLevel);
     return observed;
   }
 
@@ -169,11 +171,19 @@ public final class TestStore implements AutoCloseable {
     }
     RegionStore created = store.open(descriptor.id());
     index(created);
+    if (store.storesCounters()) {
+      created.counting().count(() -> {});
+    }
     return created;
   }
 
+  /** Returns chunks that are so small that the data of a test needs several. */
+  public static ChunkedSnapshots.Source smallChunks(RangeSnapshot pinned) {
+    return pinned.chunks(1_000);
+  }
+
   /** Counts the replicas without counters. */
-  static void count(SharedStore store) {
+  public static void count(SharedStore store) {
     store.counting().run(() -> true, () -> {});
   }
 

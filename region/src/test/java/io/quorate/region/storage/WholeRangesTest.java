@@ -31,6 +31,7 @@ import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.RangeResult;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.replica.SnapshotTransfers;
 import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
@@ -113,12 +114,11 @@ class WholeRangesTest {
 
   /** Applies the commands as one entry, and returns the outcome of the last one. */
   private Outcome apply(Command... commands) {
-    try (ApplySession session = region.begin()) {
-      List<Outcome> outcomes = session.apply(region.appliedIndex() + 1, 1, entry(commands));
-      session.commit();
-      events.addAll(session.events());
-      return outcomes.get(outcomes.size() - 1);
-    }
+    List<Outcome> outcomes = Entries.apply(
+        region,
+        Entries.next(region, entry(commands).commands()),
+        session -> events.addAll(session.events()));
+    return outcomes.get(outcomes.size() - 1);
   }
 
   private void restart() {
@@ -278,19 +278,7 @@ class WholeRangesTest {
     }
     assertThat(read(revision).items()).hasSize(1 + KEYS);
     if (snapshot) {
-      Path files = Files.createDirectory(directory.resolve("snapshot"));
-      try (RangeSnapshot pinned = RangeSnapshot.of(store.store(), ID)) {
-        pinned.write(files);
-        region.replace(() -> new SnapshotInstaller(store.store(), store.database())
-            .run(
-                files,
-                1,
-                Optional.of(KeyRange.ALL),
-                pinned.index(),
-                pinned.term(),
-                pinned.description(),
-                batch -> {}));
-      }
+      SnapshotTransfers.replace(store, store, region);
     } else {
       restart();
     }
@@ -357,7 +345,6 @@ class WholeRangesTest {
 
   @Test
   void aDeletionAtTheSafePointFreesTheValuesAndKeepsItsEvents() {
-    store.store().collectAtSafePoint();
     apply(batch(0, 100));
     apply(new DeleteRange(KeyRange.of(key(0), key(100)), false));
 

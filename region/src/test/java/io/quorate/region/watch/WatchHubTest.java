@@ -445,7 +445,7 @@ class WatchHubTest {
     assertThat(store.gcSafePoint()).isEqualTo(gcSafePoint);
     GcPass pass = store.clean().orElseThrow();
     assertThat(pass.step(1000)).isTrue();
-    assertThat(pass.removed()).isZero();
+    assertThat(pass.removed()).as("the deleted values").isEqualTo(2);
     watch(1, KeyRange.ALL, gcSafePoint);
     assertThat(reported(1)).containsExactly("del 16 a=<", "del 16 b=<", "put 18 c=1<");
     watch(2, KeyRange.ALL, gcSafePoint - 1);
@@ -457,7 +457,7 @@ class WatchHubTest {
     assertThat(store.gcSafePoint()).isEqualTo(19);
     pass = store.clean().orElseThrow();
     assertThat(pass.step(1000)).isTrue();
-    assertThat(pass.removed()).isEqualTo(4);
+    assertThat(pass.removed()).as("the tombstones").isEqualTo(2);
     watch(3, KeyRange.ALL, 19);
     assertThat(last().getCreated()).isTrue();
   }
