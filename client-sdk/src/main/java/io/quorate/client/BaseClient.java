@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.api.Internal;
+import io.quorate.client.txn.UpdateQueue;
+import io.quorate.model.Bytes;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -24,5 +26,12 @@ public final class BaseClient {
 
   public static Executor callbacks(KvClient client) {
     return of(client).map(QuorateClient::callbackExecutor).orElseGet(ForkJoinPool::commonPool);
+  }
+
+  /** Takes a place among the updates of a key, which all views of a client share. */
+  public static UpdateQueue.Place enterUpdates(KvClient client, Bytes key) {
+    return of(client)
+        .map(base -> base.updates().enter(client.prefix().concat(key)))
+        .orElseGet(() -> new UpdateQueue.Place() {});
   }
 }

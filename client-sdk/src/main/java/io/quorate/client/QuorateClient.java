@@ -29,6 +29,7 @@ import io.quorate.client.txn.RegionTxnCalls;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionStatus;
+import io.quorate.client.txn.UpdateQueue;
 import io.quorate.client.watch.WatchClient;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
@@ -72,6 +73,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   private final LeaseClient leases;
   private final TransactionClient transactions;
   private final OperationDispatcher operations;
+  private final UpdateQueue updates;
   private final CallbackPool callbacks;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -118,6 +120,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
         config.commitSteps());
     this.operations = new OperationDispatcher(
         regions, txnCalls, transactions, placement.oracle(), callbacks, config);
+    this.updates = new UpdateQueue(config.requestTimeout(), txnCalls::pause, callbacks);
     WatchClient.Surroundings ofWatches = new WatchClient.Surroundings(
         placement,
         channels,
@@ -398,6 +401,10 @@ public final class QuorateClient implements KvClient, AutoCloseable {
 
   private RegionLockCalls lockCalls() {
     return txnCalls.locks();
+  }
+
+  UpdateQueue updates() {
+    return updates;
   }
 
   OperationDispatcher operations() {

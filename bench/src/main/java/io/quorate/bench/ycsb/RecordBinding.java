@@ -26,6 +26,7 @@ abstract class RecordBinding extends DB {
   private static final Logger LOG = LoggerFactory.getLogger(RecordBinding.class);
   private static final Object SHARED = new Object();
   private static @Nullable AsyncStore shared;
+  private static @Nullable Records sharedRecords;
   private static int users;
 
   private @Nullable Records records;
@@ -39,11 +40,12 @@ abstract class RecordBinding extends DB {
       try {
         if (shared == null) {
           shared = open(getProperties());
+          sharedRecords = new Records(shared, getProperties());
         }
       } catch (IOException | ReflectiveOperationException | RuntimeException e) {
         throw new DBException("cannot connect: " + e.getMessage(), e);
       }
-      records = new Records(shared, getProperties());
+      records = sharedRecords;
       users++;
     }
   }
@@ -55,6 +57,7 @@ abstract class RecordBinding extends DB {
       if (users == 0 && shared != null) {
         shared.close();
         shared = null;
+        sharedRecords = null;
       }
     }
   }

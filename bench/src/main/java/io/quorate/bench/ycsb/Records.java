@@ -1,6 +1,8 @@
 package io.quorate.bench.ycsb;
 
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.KeyedTurns;
+import io.quorate.model.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,9 @@ final class Records {
 
   private final AsyncStore store;
   private final boolean updatesAllFields;
+
+  /** The threads or operations in flight of the run limit these queues. */
+  private final KeyedTurns<Bytes> turns = new KeyedTurns<>();
 
   Records(AsyncStore store, Properties workload) {
     this.store = store;
@@ -65,7 +70,9 @@ final class Records {
 
   /**
    * Replaces fields. If these are not all, the record is read, and written only if it has not
-   * changed meanwhile. So concurrent updates of other fields remain.
+   * changed meanwhile. So concurrent updates of other fields remain. Such updates of one record
+   * take turns in the order of their arrival, as in the SDK's {@code update}, and each is one
+   * write.
    */
   CompletableFuture<?> update(String table, String key, Map<String, byte[]> fields) {
     if (updatesAllFields) {
@@ -76,9 +83,15 @@ final class Records {
       record.putAll(fields);
       return RecordCodec.encode(record);
     };
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    modify(key(table, key), change, UPDATE_ATTEMPTS, done);
-    return done;
+    byte[] stored = key(table, key);
+    KeyedTurns<Bytes>.Turn turn = turns.enter(Bytes.wrap(stored));
+    CompletableFuture<Boolean> updated = turn.started().thenCompose(now -> {
+      CompletableFuture<Boolean> done = new CompletableFuture<>();
+      modify(stored, change, UPDATE_ATTEMPTS, done);
+      return done;
+    });
+    Futures.onComplete(updated, (written, failure) -> turn.end());
+    return updated;
   }
 
   private void modify(

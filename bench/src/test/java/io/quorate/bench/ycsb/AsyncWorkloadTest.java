@@ -90,6 +90,21 @@ class AsyncWorkloadTest {
         .containsExactlyInAnyOrderEntriesOf(Map.of("a", new byte[] {1}, "b", new byte[] {2}));
   }
 
+  @Test
+  void updatesOfOneRecordTakeTurns() {
+    Records records = new Records(store, new Properties());
+    store.values.put("t/k", RecordCodec.encode(Map.of("a", new byte[0])));
+    for (byte i = 0; i < 100; i++) {
+      Futures.ignore(records.update("t", "k", Map.of("a", new byte[] {i})));
+    }
+    for (byte i = 0; i < 100; i++) {
+      assertThat(store.writes).hasSize(1);
+      store.writes.remove(0).complete(true);
+      assertThat(RecordCodec.decode(records.read("t", "k").join()).get("a")).containsExactly(i);
+    }
+    assertThat(store.writes).isEmpty();
+  }
+
   private static final class MapStore implements AsyncStore {
     private final TreeMap<String, byte[]> values = new TreeMap<>();
     private final List<CompletableFuture<Boolean>> writes = new ArrayList<>();

@@ -4,10 +4,13 @@ import io.quorate.client.BaseClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NumberOptions;
+import io.quorate.client.Operation;
 import io.quorate.client.PutOptions;
+import io.quorate.client.RequestOptions;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.Transaction;
+import io.quorate.client.txn.UpdateQueue;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.util.Collection;
@@ -72,6 +75,7 @@ public final class AsyncTypedView<K, V> {
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> transact(
                     key,
+                    RequestOptions.DEFAULT,
                     (tx, found) ->
                         operations.compareAndSet(key, found, expected, value, tx::write)))),
         Runnable::run,
@@ -80,20 +84,21 @@ public final class AsyncTypedView<K, V> {
 
   /** See {@link TypedView#update}: the result null deletes the key. */
   public CompletableFuture<@Nullable V> update(K key, Function<Optional<V>, @Nullable V> function) {
+    UpdateQueue.Place place =
+        BaseClient.enterUpdates(client, operations.layout().key(key));
+    BiFunction<Transaction, Optional<KeyValue>, Optional<V>> body = (tx, found) ->
+        place.compute(() -> operations.update(key, found, function, tx::write, tx::delete));
     return CallResults.map(
-        transact(
-            key, (tx, found) -> operations.update(key, found, function, tx::write, tx::delete)),
-        value -> value.orElse(null));
+        place.send(options -> transact(key, options, body)), value -> value.orElse(null));
   }
 
   /** Runs a transaction that reads one key. */
   private <T> CompletableFuture<T> transact(
-      K key, BiFunction<Transaction, Optional<KeyValue>, T> body) {
+      K key, RequestOptions options, BiFunction<Transaction, Optional<KeyValue>, T> body) {
     Bytes stored = operations.layout().key(key);
-    return CallResults.map(
-        client.<T>transact(tx -> tx.get(stored)
-            .thenApplyAsync(found -> body.apply(tx, found), BaseClient.callbacks(client))),
-        Committed::value);
+    Operation.Transact<T> transaction = new Operation.Transact<>(tx -> tx.get(stored)
+        .thenApplyAsync(found -> body.apply(tx, found), BaseClient.callbacks(client)));
+    return CallResults.map(client.execute(transaction, options), Committed::value);
   }
 
   public CompletableFuture<Long> add(K key, long delta) {

@@ -1,14 +1,19 @@
 package io.quorate.client.typed;
 
+import io.quorate.client.BaseClient;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NumberOptions;
+import io.quorate.client.Operation;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.BlockingTransaction;
+import io.quorate.client.txn.CallerThreadTransaction;
 import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.UpdateQueue;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
@@ -166,11 +171,23 @@ public final class TypedView<K, V> {
    * Replaces a value atomically by the result of a function, and returns that. The key keeps its
    * lease or deadline. The result null deletes the key, as in {@link Map#compute}.
    *
+   * <p>The updates of one key in one client run one at a time, in the order of their calls. The
+   * wait counts towards the request timeout. A function that runs for more than 2 s loses its turn.
+   *
    * @param function receives the current value; runs again if the key has changed meanwhile
    */
   public @Nullable V update(K key, Function<Optional<V>, @Nullable V> function) {
-    return blocking
-        .transact(tx -> operations.update(key, tx.get(key(key)), function, tx::write, tx::delete))
+    Bytes stored = key(key);
+    UpdateQueue.Place place = BaseClient.enterUpdates(client, stored);
+    return CallerThreadTransaction.<Optional<V>>run(
+            tx -> {
+              Optional<KeyValue> found = tx.get(stored);
+              return place.compute(
+                  () -> operations.update(key, found, function, tx::write, tx::delete));
+            },
+            CallResults::await,
+            (body, caller) -> place.send(options ->
+                client.execute(new Operation.Transact<>(body), options.withExecutor(caller))))
         .value()
         .orElse(null);
   }
