@@ -57,6 +57,7 @@
     <jackson.version>2.21.9</jackson.version>
     <kafka.version>4.4.0</kafka.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <jmh.version>1.37</jmh.version>
     <ycsb.version>0.17.0</ycsb.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -224,6 +225,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>

@@ -163,7 +163,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
           held.lost().get();
         }
         return true;
-      } catch (ExecutionException | RuntimeException e) {
+      } catch (ExecutionException | RuntimeException | Error e) {
         LOG.warn("onGranted failed, resigning: role={}", candidate.getRole(), e);
         return false;
       } finally {
@@ -209,7 +209,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
     private void call(String name, Runnable callback) {
       try {
         callback.run();
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         LOG.warn("{} failed: role={}", name, candidate.getRole(), e);
       }
     }

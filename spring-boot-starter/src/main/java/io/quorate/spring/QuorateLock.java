@@ -8,6 +8,7 @@ import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.RepeatedFailureLog;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A reentrant lock whose owner is one thread of one process. Threads of this process wait for a
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuorateLock implements Lock {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final RepeatedFailureLog FAILURES = new RepeatedFailureLog(
+      "request for a lock failed", LoggerFactory.getLogger(QuorateLock.class)::warn);
 
   private final ReentrantLock local = new ReentrantLock();
   private final FairLock shared;
@@ -192,6 +196,7 @@ public final class QuorateLock implements Lock {
       if (cause instanceof LostException
           || cause instanceof UnavailableException
           || cause instanceof OutcomeUnknownException) {
+        FAILURES.failed("cause=" + cause);
         return Optional.empty();
       }
       throw new CompletionException(cause);

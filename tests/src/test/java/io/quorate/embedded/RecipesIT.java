@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -37,7 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -581,8 +579,7 @@ class RecipesIT {
       within(client.put(name("large/" + i), name("v")));
     }
     assertThat(within(reported)).hasMessageContaining("more than the 2000 bytes");
-    assertThat(Optional.of(
-            copy.view().keys().keySet().stream().map(Bytes::toUtf8).collect(Collectors.toSet())))
-        .isPresent();
+    assertThatThrownBy(copy::view).hasCause(reported.join());
+    assertThatThrownBy(() -> copy.get(name("large/0"))).hasCause(reported.join());
   }
 }

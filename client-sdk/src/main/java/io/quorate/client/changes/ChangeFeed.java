@@ -15,6 +15,7 @@ import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
@@ -24,9 +25,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * All keys of a range as of one revision, and then every later change exactly once, in revision
@@ -59,10 +62,17 @@ public final class ChangeFeed implements ChangeSource {
   private final ChangeFeedOptions options;
   private final BarrierKeeper barrier;
   private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>(PREFETCH + 1);
+  private final RepeatedFailureLog failures;
   private Checkpoint position;
   private @Nullable PageReader pages;
   private @Nullable CompletableFuture<Optional<RangeResult>> page;
   private @Nullable WatchSubscription watch;
+  private volatile boolean closed;
+
+  /** Watches that have ended since the last update. */
+  private int endedWatches;
+
+  private long nextWatchNanos = System.nanoTime();
 
   /** Message from the watch: an update, or the reason of its end. */
   private record Signal(
@@ -71,6 +81,9 @@ public final class ChangeFeed implements ChangeSource {
   private ChangeFeed(KvClient client, ChangeFeedOptions options) {
     this.client = client;
     this.options = options;
+    this.failures = new RepeatedFailureLog(
+        "feed=" + options.name() + " read failed, retrying",
+        LoggerFactory.getLogger(ChangeFeed.class)::warn);
     this.barrier = BarrierKeeper.hold(
         client.base().placement().history(),
         "changes-" + options.name(),
@@ -108,10 +121,13 @@ public final class ChangeFeed implements ChangeSource {
    *
    * @return empty if there was none in time, for example because the cluster is unavailable
    * @throws QuorateException if the feed cannot continue: {@link RefusedException} with code
-   *     {@code COMPACTED} if the GC barrier had expired
+   *     {@code COMPACTED} if the GC barrier had expired. Each later call throws too
    */
   @Override
   public Optional<ChangeBatch> poll(Duration timeout) throws InterruptedException {
+    if (closed) {
+      throw new ClientClosedException("the change feed was closed");
+    }
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     Optional<ChangeBatch> next = position.copyFrom().isPresent()
         ? copy(position.copyFrom().get(), deadlineNanos)
@@ -167,6 +183,11 @@ public final class ChangeFeed implements ChangeSource {
   private Optional<ChangeBatch> follow(long deadlineNanos) throws InterruptedException {
     WatchSubscription running = watch;
     if (running == null) {
+      long now = System.nanoTime();
+      TimeUnit.NANOSECONDS.sleep(Math.min(nextWatchNanos - now, deadlineNanos - now));
+      if (nextWatchNanos - now > Math.max(0, deadlineNanos - now)) {
+        return Optional.empty();
+      }
       running = client.watch(options.range(), watchOptions(), new Receiver(), PREFETCH);
       watch = running;
     }
@@ -177,15 +198,26 @@ public final class ChangeFeed implements ChangeSource {
     }
     WatchUpdate update = signal.update();
     if (update == null) {
-      throwIfFinal(signal.end());
-      watch = null;
+      onWatchEnded(signal);
       return Optional.empty();
     }
+    endedWatches = 0;
     running.request().accept(1);
     return Optional.of(new ChangeBatch(
         List.of(),
         update.events(),
         new Checkpoint(update.revision(), Optional.empty(), update.nextSub())));
+  }
+
+  /** Schedules the next watch. A final signal stays in the queue, so that each poll throws it. */
+  private void onWatchEnded(Signal signal) {
+    signals.add(signal);
+    throwIfFinal(signal.end());
+    signals.clear();
+    watch = null;
+    long pause =
+        Outage.BACKOFF.delayMillis(++endedWatches, ThreadLocalRandom.current().nextDouble());
+    nextWatchNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
   }
 
   private WatchOptions watchOptions() {
@@ -197,8 +229,8 @@ public final class ChangeFeed implements ChangeSource {
     return options.previous() ? sized.withPrevious() : sized;
   }
 
-  /** Throws unless a retry can help. */
-  private static void throwIfFinal(@Nullable Throwable failure) {
+  /** Logs a failure if a retry can help, and otherwise throws. */
+  private void throwIfFinal(@Nullable Throwable failure) {
     if (failure instanceof RefusedException || failure instanceof ClientClosedException) {
       throw (QuorateException) failure;
     }
@@ -208,6 +240,7 @@ public final class ChangeFeed implements ChangeSource {
     if (!(failure instanceof QuorateException || failure instanceof PlacementException)) {
       throw new IllegalStateException("the change feed failed", failure);
     }
+    failures.failed("cause=" + failure);
   }
 
   /**
@@ -228,6 +261,7 @@ public final class ChangeFeed implements ChangeSource {
   }
 
   private void stop() {
+    closed = true;
     WatchSubscription running = watch;
     if (running != null) {
       running.watch().close();

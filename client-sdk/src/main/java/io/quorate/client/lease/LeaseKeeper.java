@@ -2,6 +2,7 @@ package io.quorate.client.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the keep-alives of a client's leases, with one message per region. The future of each lease
@@ -33,6 +35,9 @@ final class LeaseKeeper {
 
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(300);
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
+
+  private final RepeatedFailureLog losses = new RepeatedFailureLog(
+      "lease is lost and no longer kept alive", LoggerFactory.getLogger(LeaseKeeper.class)::warn);
 
   private final LeaseCalls calls;
   private final KeepAliveTracker keepAlives = new KeepAliveTracker();
@@ -84,6 +89,11 @@ final class LeaseKeeper {
     return until == null ? 0 : Math.max(0, until - System.nanoTime());
   }
 
+  private void onLost(long id, LeaseLoss why) {
+    losses.failed("lease=" + Long.toHexString(id) + " cause=" + why);
+    notifyListeners(id, why);
+  }
+
   private void notifyListeners(long id, LeaseLoss why) {
     CompletableFuture<LeaseLoss> lost = reported.remove(id);
     if (lost == null) {
@@ -102,7 +112,7 @@ final class LeaseKeeper {
     synchronized (this) {
       due = keepAlives.due(System.nanoTime(), MAX_DUE);
     }
-    due.unproven().forEach(id -> notifyListeners(id, LeaseLoss.UNPROVEN));
+    due.unproven().forEach(id -> onLost(id, LeaseLoss.UNPROVEN));
     Map<Object, List<Long>> byRegion = new HashMap<>();
     for (long id : due.due()) {
       byRegion
@@ -171,7 +181,7 @@ final class LeaseKeeper {
         }
       }
     }
-    removed.forEach(id -> notifyListeners(id, LeaseLoss.GONE));
+    removed.forEach(id -> onLost(id, LeaseLoss.GONE));
   }
 
   /** Stops all keep-alives and completes their futures. */

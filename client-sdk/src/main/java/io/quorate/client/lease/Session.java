@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A lease that is kept alive until the session is closed. Code that depends on the session must
@@ -15,6 +17,8 @@ import java.util.function.Consumer;
  */
 @Api
 public final class Session implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+
   private final LeaseClient client;
   private final Lease lease;
   private final CompletableFuture<LeaseLoss> lost;
@@ -34,7 +38,13 @@ public final class Session implements AutoCloseable {
 
     private void notifyListeners(LeaseLoss why) {
       if (registrations.remove(this)) {
-        listener.accept(why);
+        try {
+          listener.accept(why);
+        } catch (RuntimeException | Error e) {
+          // The other callbacks must still report the loss.
+          LOG.warn(
+              "lease={} callback for the loss of the session failed", Long.toHexString(id()), e);
+        }
       }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.PlacementError;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds a GC barrier and renews it on a thread of its own, so that history from its revision on
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class BarrierKeeper implements AutoCloseable {
   private static final long RENEWALS_PER_TTL = 4;
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+
+  private final RepeatedFailureLog failures = new RepeatedFailureLog(
+      "renewal of a GC barrier failed", LoggerFactory.getLogger(BarrierKeeper.class)::warn);
 
   private final HistoryClient history;
   private final String name;
@@ -179,6 +184,9 @@ public final class BarrierKeeper implements AutoCloseable {
       if (e.getCause() instanceof PlacementException refused
           && refused.code() == PlacementError.Code.STALE) {
         lost = refused.getMessage();
+      }
+      if (!Thread.currentThread().isInterrupted()) {
+        failures.failed("barrier=" + held.name() + " cause=" + e.getCause());
       }
     }
   }

@@ -11,6 +11,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -82,7 +83,7 @@ public final class Barrier {
 
   private CancellingFuture<Long> passing() {
     CancellingFuture<Long> passed = new CancellingFuture<>();
-    new ConditionWaiter<>(client, this::check, passed, revision -> {}).begin();
+    new ConditionWaiter<>(client, key, this::check, passed, revision -> {}).begin();
     return passed;
   }
 
@@ -93,8 +94,8 @@ public final class Barrier {
           if (found.kvs().isEmpty()) {
             return new ConditionWaiter.Seen<>(Optional.of(found.revision()), Optional.empty());
           }
-          return ConditionWaiter.Seen.waitFor(new ConditionWaiter.Awaited(
-              KeyRange.single(key), found.revision(), /* deletesOnly= */ true));
+          return ConditionWaiter.Seen.waitFor(
+              new ConditionWaiter.Awaited(Set.of(key), found.revision()));
         });
   }
 }

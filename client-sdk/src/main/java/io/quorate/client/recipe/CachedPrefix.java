@@ -1,40 +1,40 @@
 package io.quorate.client.recipe;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
-import io.quorate.client.RefusedException;
-import io.quorate.client.changes.Outage;
-import io.quorate.client.watch.Watch;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.watch.WatchEvent;
-import io.quorate.client.watch.WatchListener;
-import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.RefusalCode;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import org.pcollections.TreePMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A local copy of a range, updated by a watch. It always equals the range at one revision, which
- * only increases. It lags by the events in transit; {@link #sync} waits for them. The copy is
- * updated until it is closed or the listener receives an error. Thread-safe. The listener is called
- * on the client's callback threads, one call at a time.
+ * only increases. It lags by the events in transit, and while the cluster is unreachable;
+ * {@link #sync} waits for them. Thread-safe. The listener is called on the client's callback
+ * threads, one call at a time.
+ *
+ * <p>The copy recovers from compactions and temporary errors. After three failures in a row, reads
+ * throw {@link UnavailableException} until it has recovered. It ends when it is closed, exceeds its
+ * limit or loses its permission. Reads then throw {@link IllegalStateException} with the cause.
  */
 public final class CachedPrefix implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CachedPrefix.class);
   private static final int KEY_OVERHEAD = 160;
 
   /**
@@ -50,10 +50,13 @@ public final class CachedPrefix implements AutoCloseable {
   /** Receives changes of the copy. */
   @FunctionalInterface
   public interface Listener {
-    /** The copy has changed. One call can cover several changes. */
+    /**
+     * The copy has changed. One call can cover several changes. An exception of the first call
+     * fails {@code open}. A later one is logged, and the copy continues.
+     */
     void onChange(View view);
 
-    /** The copy ended with an error and is no longer updated. */
+    /** The copy ended with an error and its reads fail. The error is also logged. */
     default void onEnd(Throwable cause) {}
   }
 
@@ -70,34 +73,25 @@ public final class CachedPrefix implements AutoCloseable {
   private final Limits limits;
   private final Listener listener;
   private final CompletableFuture<CachedPrefix> ready = new CompletableFuture<>();
+  private final Predicate<KeyValue> filter;
+  private final RangeFollower follower;
+  private final RepeatedFailureLog listenerFailures;
+  private volatile View current = new View(0, Collections.emptyNavigableMap());
 
-  // Guarded by this.
-  @GuardedBy("this")
-  private NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
-
-  @GuardedBy("this")
-  private long bytes;
-
-  @GuardedBy("this")
-  private long revision;
-  /** Immutable copy of the current keys; null after a change. */
-  @GuardedBy("this")
-  private @Nullable NavigableMap<Bytes, KeyValue> shown;
-
-  @GuardedBy("this")
-  private final TreeMap<Long, CompletableFuture<Long>> awaited = new TreeMap<>();
-
-  @GuardedBy("this")
-  private @Nullable Throwable cause;
-
-  @GuardedBy("this")
-  private @Nullable Watch watch;
-
-  private CachedPrefix(KvClient client, KeyRange range, Limits limits, Listener listener) {
+  private CachedPrefix(
+      KvClient client,
+      KeyRange range,
+      Predicate<KeyValue> filter,
+      Limits limits,
+      Listener listener) {
     this.client = client;
     this.range = range;
+    this.filter = filter;
     this.limits = limits;
     this.listener = listener;
+    this.follower = new RangeFollower(client, range, new Copy());
+    this.listenerFailures = new RepeatedFailureLog(
+        "range=" + range + " listener of a cache failed; the cache continues", LOG::warn);
   }
 
   /** Same as {@link #open(KvClient, KeyRange, Limits, Listener)}. */
@@ -109,30 +103,56 @@ public final class CachedPrefix implements AutoCloseable {
   /** Loads a range. The future completes when the copy is complete. */
   public static CompletableFuture<CachedPrefix> open(
       KvClient client, KeyRange range, Limits limits, Listener listener) {
-    CachedPrefix cache = new CachedPrefix(client, range, limits, listener);
-    cache.load();
+    return open(client, range, kv -> true, limits, listener);
+  }
+
+  /** Same, for the keys that pass a filter. */
+  static CompletableFuture<CachedPrefix> open(
+      KvClient client,
+      KeyRange range,
+      Predicate<KeyValue> filter,
+      Limits limits,
+      Listener listener) {
+    CachedPrefix cache = new CachedPrefix(client, range, filter, limits, listener);
+    Futures.onComplete(cache.ready, (opened, failure) -> {
+      if (failure != null) {
+        // After a cancellation or a timeout, no caller can close the cache.
+        cache.close();
+      }
+    });
+    cache.follower.load();
     return cache.ready;
   }
 
-  // ------------------------------------------------------------------ Reads
-
-  /** Returns the version of a key at {@link #revision}. */
-  public synchronized Optional<KeyValue> get(Bytes key) {
-    return Optional.ofNullable(keys.get(key));
+  /** Returns the version of a key at {@link #revision}. Fails like {@link #view}. */
+  public Optional<KeyValue> get(Bytes key) {
+    return Optional.ofNullable(view().keys().get(key));
   }
 
-  /** Returns the whole range. It is copied at most once after each change. */
-  public synchronized View view() {
-    NavigableMap<Bytes, KeyValue> known = shown;
-    if (known == null) {
-      known = Collections.unmodifiableNavigableMap(new TreeMap<>(keys));
-      shown = known;
+  /**
+   * Returns the whole range without copying it. Later changes do not affect the result.
+   *
+   * @throws IllegalStateException if the copy has ended
+   * @throws UnavailableException while its attempts to recover keep failing
+   */
+  public View view() {
+    Optional<Throwable> ended = follower.cause();
+    if (ended.isPresent()) {
+      throw new IllegalStateException(
+          "the cache of " + range + " has ended; open a new one: " + ended.get().getMessage(),
+          ended.get());
     }
-    return new View(revision, known);
+    Optional<Throwable> failure = follower.lastingFailure();
+    if (failure.isPresent()) {
+      throw new UnavailableException("the cache of " + range + " receives no changes; retry: "
+          + failure.get().getMessage());
+    }
+    return current;
   }
 
-  public synchronized long revision() {
-    return revision;
+  /** Returns the revision of the copy, also after its end. */
+  public long revision() {
+    return current.revision();
   }
 
   /**
@@ -140,224 +160,98 @@ public final class CachedPrefix implements AutoCloseable {
    * copy's revision.
    */
   public CompletableFuture<Long> sync() {
-    return IdempotentRetry.retryWhileTemporary(client, client::snapshot, () -> !hasEnded())
-        .thenCompose(now -> await(now.revision()));
+    return follower.sync(() -> true);
   }
 
   /** Waits until the copy contains every write up to a revision. Fails when the copy ends. */
   public CompletableFuture<Long> await(long wanted) {
-    CompletableFuture<Long> reached;
-    synchronized (this) {
-      Throwable ended = cause;
-      if (ended != null) {
-        return CompletableFuture.failedFuture(ended);
-      }
-      if (revision >= wanted) {
-        return CompletableFuture.completedFuture(revision);
-      }
-      reached = awaited.computeIfAbsent(wanted, at -> new CompletableFuture<>());
-    }
-    requestProgress();
-    return reached.copy();
+    return follower.await(wanted);
   }
 
-  private synchronized void requestProgress() {
-    Watch open = watch;
-    if (!awaited.isEmpty() && open != null) {
-      open.requestProgress();
-    }
-  }
-
-  private synchronized boolean hasEnded() {
-    return cause != null;
-  }
-
-  /** Ends the updates without a call to the listener. */
+  /** Ends the copy without a call to the listener. */
   @Override
   public void close() {
-    end(new ClientClosedException("the cache was closed"), /* notifies= */ false);
+    follower.close(new ClientClosedException("the cache was closed"));
   }
 
-  // ------------------------------------------------------------------ Load
+  /** Builds the views. They share all nodes of their tree that a change has not touched. */
+  private final class Copy implements RangeFollower.State {
+    private TreePMap<Bytes, KeyValue> keys = TreePMap.empty();
+    private long bytes;
+    private boolean changed = true;
 
-  private void load() {
-    if (hasEnded()) {
-      return;
+    @Override
+    public CompletableFuture<Long> load() {
+      bytes = 0;
+      return load(client.pages(range, RangeOptions.DEFAULT.withoutCount()), new TreeMap<>());
     }
-    PageReader pages = client.pages(range, RangeOptions.DEFAULT.withoutCount());
-    TreeMap<Bytes, KeyValue> loaded = new TreeMap<>();
-    Futures.onComplete(pages(pages, loaded, 0), (size, failure) -> {
-      if (failure == null) {
-        loaded(loaded, size, pages.revision());
-      } else {
-        ended(Futures.cause(failure));
-      }
-    });
-  }
 
-  private CompletableFuture<Long> pages(
-      PageReader pages, NavigableMap<Bytes, KeyValue> loaded, long size) {
-    return IdempotentRetry.retryWhileTemporary(client, pages::next, () -> !hasEnded())
-        .thenCompose(page -> {
-          long sum = size;
-          if (page.isEmpty()) {
-            return CompletableFuture.completedFuture(sum);
-          }
-          for (KeyValue kv : page.get().kvs()) {
-            loaded.put(kv.key(), kv);
-            sum += weight(kv);
-          }
-          return sum > limits.bytes()
-              ? CompletableFuture.failedFuture(tooLarge())
-              : pages(pages, loaded, sum);
+    private CompletableFuture<Long> load(PageReader pages, NavigableMap<Bytes, KeyValue> loaded) {
+      return pages.next().thenCompose(page -> {
+        if (page.isEmpty()) {
+          changed |= !loaded.equals(current.keys());
+          keys = TreePMap.fromSortedMap(loaded);
+          current = new View(Math.max(current.revision(), pages.revision()), keys);
+          return CompletableFuture.completedFuture(pages.revision());
+        }
+        page.get().kvs().stream().filter(filter).forEach(kv -> {
+          loaded.put(kv.key(), kv);
+          bytes += weight(kv);
         });
-  }
+        requireFits(bytes);
+        return load(pages, loaded);
+      });
+    }
 
-  private static long weight(KeyValue kv) {
-    return KEY_OVERHEAD + 2L * kv.key().length() + kv.value().length();
-  }
+    @Override
+    public void apply(WatchUpdate update) {
+      for (WatchEvent event : update.events()) {
+        KeyValue old = keys.get(event.key());
+        boolean kept = event.type() == WatchEvent.Type.PUT && filter.test(event.kv());
+        keys = kept ? keys.plus(event.key(), event.kv()) : keys.minus(event.key());
+        bytes += (kept ? weight(event.kv()) : 0) - (old == null ? 0 : weight(old));
+        changed |= kept || old != null;
+      }
+      boolean inFragment = update.isFragment();
+      // The rest of a revision may delete all keys of the last view.
+      requireFits(inFragment ? bytes - limits.bytes() : bytes);
+      if (!inFragment) {
+        current = new View(Math.max(current.revision(), update.revision()), keys);
+      }
+    }
 
-  private IllegalStateException tooLarge() {
-    return new IllegalStateException(
-        range + " has more than the " + limits.bytes() + " bytes allowed for the cache");
-  }
+    private static long weight(KeyValue kv) {
+      return KEY_OVERHEAD + 2L * kv.key().length() + kv.value().length();
+    }
 
-  private void loaded(NavigableMap<Bytes, KeyValue> loaded, long size, long at) {
-    boolean changed;
-    synchronized (this) {
-      if (cause != null) {
+    private void requireFits(long size) {
+      if (size > limits.bytes()) {
+        throw new IllegalStateException(
+            range + " has more than the " + limits.bytes() + " bytes allowed for the cache");
+      }
+    }
+
+    @Override
+    public void onAdvanced() {
+      if (!changed) {
         return;
       }
-      changed = !loaded.equals(keys) || !ready.isDone();
-      keys = loaded;
-      bytes = size;
-      revision = Math.max(revision, at);
-      shown = null;
-    }
-    reached(at);
-    try {
-      if (changed) {
-        notifyListeners();
-      }
-    } catch (RuntimeException | Error e) {
-      end(e, /* notifies= */ true);
-    }
-    ready.complete(this);
-    follow(at + 1);
-  }
-
-  // ------------------------------------------------------------------ Watch
-
-  private void follow(long from) {
-    Watch opened = client.watch(range, WatchOptions.DEFAULT.from(from), new WatchListener() {
-      /** Events of fragments. The copy never shows a part of a revision. */
-      private final List<WatchEvent> events = new ArrayList<>();
-
-      @Override
-      public void onUpdate(WatchUpdate update) {
-        events.addAll(update.events());
-        if (!update.isFragment()) {
-          take(new WatchUpdate(events, update.revision()));
-          events.clear();
+      changed = false;
+      try {
+        listener.onChange(current);
+      } catch (Throwable e) {
+        if (!ready.completeExceptionally(e)) {
+          listenerFailures.failed(e);
         }
       }
+      ready.complete(CachedPrefix.this);
+    }
 
-      @Override
-      public void onEnd(Throwable reason) {
-        ended(reason);
+    @Override
+    public void onEnd(Throwable cause) {
+      if (!ready.completeExceptionally(cause)) {
+        listener.onEnd(cause);
       }
-    });
-    boolean over;
-    synchronized (this) {
-      watch = opened;
-      over = cause != null;
-    }
-    requestProgress();
-    if (over) {
-      opened.close();
-    }
-  }
-
-  private void take(WatchUpdate update) {
-    synchronized (this) {
-      if (cause != null) {
-        return;
-      }
-      for (WatchEvent event : update.events()) {
-        KeyValue old = event.type() == WatchEvent.Type.PUT
-            ? keys.put(event.key(), event.kv())
-            : keys.remove(event.key());
-        bytes += event.type() == WatchEvent.Type.PUT ? weight(event.kv()) : 0;
-        bytes -= old == null ? 0 : weight(old);
-        shown = null;
-      }
-      revision = Math.max(revision, update.revision());
-    }
-    if (bytesNow() > limits.bytes()) {
-      end(tooLarge(), /* notifies= */ true);
-      return;
-    }
-    reached(update.revision());
-    if (!update.isProgress()) {
-      notifyListeners();
-    }
-  }
-
-  private synchronized long bytesNow() {
-    return bytes;
-  }
-
-  private void reached(long at) {
-    List<CompletableFuture<Long>> done = new ArrayList<>();
-    synchronized (this) {
-      Map<Long, CompletableFuture<Long>> due = awaited.headMap(at, true);
-      done.addAll(due.values());
-      due.clear();
-      if (!awaited.isEmpty()) {
-        IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS).execute(this::requestProgress);
-      }
-    }
-    done.forEach(each -> each.complete(at));
-  }
-
-  private void notifyListeners() {
-    listener.onChange(view());
-  }
-
-  /**
-   * Handles the end of the load or the watch. After a compaction or a temporary error the range is
-   * loaded again.
-   */
-  private void ended(Throwable reason) {
-    boolean reload = reason instanceof RefusedException refused
-        ? refused.code() == RefusalCode.COMPACTED
-        : Outage.isTemporary(reason);
-    if (reload) {
-      IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS).execute(this::load);
-    } else {
-      end(reason, /* notifies= */ true);
-    }
-  }
-
-  private void end(Throwable reason, boolean notifies) {
-    List<CompletableFuture<Long>> failed;
-    Watch open;
-    synchronized (this) {
-      if (cause != null) {
-        return;
-      }
-      cause = reason;
-      failed = List.copyOf(awaited.values());
-      awaited.clear();
-      open = watch;
-    }
-    if (open != null) {
-      open.close();
-    }
-    failed.forEach(each -> each.completeExceptionally(reason));
-    boolean opened = !ready.completeExceptionally(reason);
-    if (notifies && opened) {
-      listener.onEnd(reason);
     }
   }
 }

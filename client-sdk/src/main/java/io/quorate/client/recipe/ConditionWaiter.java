@@ -1,20 +1,19 @@
 package io.quorate.client.recipe;
 
-import io.quorate.client.ClientClosedException;
 import io.quorate.client.KvClient;
-import io.quorate.client.RefusedException;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.RefusalCode;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * is complete. Only one read or watch runs at a time. Thread-safe.
  */
 final class ConditionWaiter<T> {
-  /**
-   * The change to wait for: an event in the range after the revision.
-   *
-   * @param deletesOnly whether only a deletion can satisfy the condition
-   */
-  record Awaited(KeyRange range, long after, boolean deletesOnly) {}
+  /** The change to wait for: the deletion of one of the keys after the revision. */
+  record Awaited(Set<Bytes> keys, long after) {
+    KeyRange range() {
+      return KeyRange.of(Collections.min(keys), Collections.max(keys).next());
+    }
+  }
 
   /** Outcome of a read: the result, or the change to wait for. */
   record Seen<T>(Optional<T> result, Optional<Awaited> awaited) {
@@ -39,35 +38,30 @@ final class ConditionWaiter<T> {
     static <T> Seen<T> waitFor(Awaited awaited) {
       return new Seen<>(Optional.empty(), Optional.of(awaited));
     }
-
-    <U> Seen<U> map(Function<T, U> convert) {
-      return new Seen<>(result.map(convert), awaited);
-    }
-
-    /** Read again at once, because the state changed during the read. */
-    static <T> Seen<T> again() {
-      return new Seen<>(Optional.empty(), Optional.empty());
-    }
   }
 
   private final KvClient client;
   private final Supplier<CompletableFuture<Seen<T>>> check;
   private final CompletableFuture<T> result;
   private final Consumer<T> discard;
+  private final WatchRetry retry;
   private volatile @Nullable Waiting waiting;
 
   /**
    * Creates a waiter, which {@link #begin} starts.
    *
+   * @param key names the waiter in the log
    * @param result receives the result; the waiter ends when it is complete, also by cancellation
    * @param discard receives a result that arrived after that
    */
   ConditionWaiter(
       KvClient client,
+      Bytes key,
       Supplier<CompletableFuture<Seen<T>>> check,
       CompletableFuture<T> result,
       Consumer<T> discard) {
     this.client = client;
+    this.retry = new WatchRetry(client, KeyRange.single(key));
     this.check = check;
     this.result = result;
     this.discard = discard;
@@ -97,10 +91,8 @@ final class ConditionWaiter<T> {
             if (!result.complete(found)) {
               discard.accept(found);
             }
-          } else if (seen.awaited().isPresent()) {
-            new Waiting().begin(seen.awaited().get());
           } else {
-            check();
+            new Waiting(seen.awaited().orElseThrow()).begin();
           }
         });
   }
@@ -109,12 +101,16 @@ final class ConditionWaiter<T> {
   private final class Waiting implements WatchListener {
     private final AtomicBoolean over = new AtomicBoolean();
     private final CompletableFuture<Watch> opened = new CompletableFuture<>();
+    private final Awaited awaited;
 
-    void begin(Awaited awaited) {
+    Waiting(Awaited awaited) {
+      this.awaited = awaited;
+    }
+
+    void begin() {
       waiting = this;
       WatchOptions from = WatchOptions.DEFAULT.from(awaited.after() + 1);
-      opened.complete(
-          client.watch(awaited.range(), awaited.deletesOnly() ? from.withoutPuts() : from, this));
+      opened.complete(client.watch(awaited.range(), from.withoutPuts(), this));
       if (result.isDone()) {
         leave();
       }
@@ -135,25 +131,19 @@ final class ConditionWaiter<T> {
 
     @Override
     public void onUpdate(WatchUpdate update) {
-      if (!update.isProgress() && finish()) {
+      retry.onSuccess();
+      if (update.events().stream().anyMatch(event -> awaited.keys().contains(event.key()))
+          && finish()) {
         check();
       }
     }
 
     @Override
     public void onEnd(Throwable cause) {
-      if (!finish()) {
-        return;
-      }
-      boolean permanent = cause instanceof ClientClosedException
-          || (cause instanceof RefusedException refused && refused.code() != RefusalCode.COMPACTED);
-      if (permanent) {
-        result.completeExceptionally(cause);
-        return;
-      }
       // The next read shows what the watch has missed.
-      IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS)
-          .execute(ConditionWaiter.this::check);
+      if (finish() && !retry.schedule(cause, ConditionWaiter.this::check)) {
+        result.completeExceptionally(cause);
+      }
     }
   }
 }

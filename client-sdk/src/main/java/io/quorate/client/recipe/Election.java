@@ -45,22 +45,14 @@ public final class Election {
    * @param value value that the leader publishes
    */
   public CompletableFuture<Held> campaign(Session session, Bytes value) {
-    return fairWaitQueue.enter(
-        session,
-        FairWaitQueue.ownKey(prefix, session),
-        value,
-        FairWaitQueue.Rule.alone(candidates));
+    return fairWaitQueue.enter(session, prefix, value, FairWaitQueue.Rule.alone(candidates));
   }
 
   /** Blocks until this candidate is the leader, see {@link FairLock#acquire(Session, Duration)}. */
   public Optional<Held> campaign(Session session, Bytes value, Duration timeout)
       throws InterruptedException {
     return fairWaitQueue
-        .enter(
-            session,
-            FairWaitQueue.ownKey(prefix, session),
-            value,
-            FairWaitQueue.Rule.alone(candidates))
+        .enter(session, prefix, value, FairWaitQueue.Rule.alone(candidates))
         .await(timeout);
   }
 
@@ -102,15 +94,22 @@ public final class Election {
   public CompletableFuture<CachedPrefix> observe(
       Consumer<Optional<KeyValue>> received, Consumer<Throwable> ended) {
     return CachedPrefix.open(
-        client, KeyRange.prefix(prefix), CachedPrefix.Limits.DEFAULT, new CachedPrefix.Listener() {
+        client,
+        KeyRange.prefix(prefix),
+        candidates::contains,
+        CachedPrefix.Limits.DEFAULT,
+        new CachedPrefix.Listener() {
           private Optional<KeyValue> reported = Optional.empty();
           private boolean any;
 
           @Override
           public void onChange(CachedPrefix.View view) {
-            Optional<KeyValue> leader = view.keys().values().stream()
-                .filter(candidates::contains)
-                .min(Comparator.comparingLong(KeyValue::createRevision));
+            // A leader stays the first candidate as long as its key exists.
+            Optional<KeyValue> leader = reported
+                .flatMap(last -> Optional.ofNullable(view.keys().get(last.key()))
+                    .filter(now -> now.createRevision() == last.createRevision()))
+                .or(() -> view.keys().values().stream()
+                    .min(Comparator.comparingLong(KeyValue::createRevision)));
             if (!any || !leader.equals(reported)) {
               any = true;
               reported = leader;

@@ -40,7 +40,7 @@ public final class FairLock {
    * @return fails with {@link LostException} if the session ends first
    */
   public CompletableFuture<Held> acquire(Session session) {
-    return fairWaitQueue.enter(session, FairWaitQueue.ownKey(prefix, session), Bytes.EMPTY, rule);
+    return fairWaitQueue.enter(session, prefix, Bytes.EMPTY, rule);
   }
 
   /**
@@ -51,14 +51,11 @@ public final class FairLock {
    *     released
    */
   public Optional<Held> acquire(Session session, Duration timeout) throws InterruptedException {
-    return fairWaitQueue
-        .enter(session, FairWaitQueue.ownKey(prefix, session), Bytes.EMPTY, rule)
-        .await(timeout);
+    return fairWaitQueue.enter(session, prefix, Bytes.EMPTY, rule).await(timeout);
   }
 
   /** Acquires the lock only if it is free and has no waiters. */
   public CompletableFuture<Optional<Held>> tryAcquire(Session session) {
-    return fairWaitQueue.enterIfFree(
-        session, FairWaitQueue.ownKey(prefix, session), Bytes.EMPTY, rule);
+    return fairWaitQueue.enterIfFree(session, prefix, Bytes.EMPTY, rule);
   }
 }

@@ -39,41 +39,33 @@ public final class FairReadWriteLock {
 
   /** Waits for the shared lock, see {@link FairLock#acquire(Session)}. */
   public CompletableFuture<Held> read(Session session) {
-    return fairWaitQueue.enter(
-        session, FairWaitQueue.ownKey(readers, session), Bytes.EMPTY, afterWriters);
+    return fairWaitQueue.enter(session, readers, Bytes.EMPTY, afterWriters);
   }
 
   /** Waits for the exclusive lock, see {@link FairLock#acquire(Session)}. */
   public CompletableFuture<Held> write(Session session) {
-    return fairWaitQueue.enter(
-        session, FairWaitQueue.ownKey(writers, session), Bytes.EMPTY, afterAll);
+    return fairWaitQueue.enter(session, writers, Bytes.EMPTY, afterAll);
   }
 
   /** Blocks until the shared lock is acquired, see {@link FairLock#acquire(Session, Duration)}. */
   public Optional<Held> read(Session session, Duration timeout) throws InterruptedException {
-    return fairWaitQueue
-        .enter(session, FairWaitQueue.ownKey(readers, session), Bytes.EMPTY, afterWriters)
-        .await(timeout);
+    return fairWaitQueue.enter(session, readers, Bytes.EMPTY, afterWriters).await(timeout);
   }
 
   /**
    * Blocks until the exclusive lock is acquired, see {@link FairLock#acquire(Session, Duration)}.
    */
   public Optional<Held> write(Session session, Duration timeout) throws InterruptedException {
-    return fairWaitQueue
-        .enter(session, FairWaitQueue.ownKey(writers, session), Bytes.EMPTY, afterAll)
-        .await(timeout);
+    return fairWaitQueue.enter(session, writers, Bytes.EMPTY, afterAll).await(timeout);
   }
 
   /** Acquires the shared lock only if no writer holds it or waits for it. */
   public CompletableFuture<Optional<Held>> tryRead(Session session) {
-    return fairWaitQueue.enterIfFree(
-        session, FairWaitQueue.ownKey(readers, session), Bytes.EMPTY, afterWriters);
+    return fairWaitQueue.enterIfFree(session, readers, Bytes.EMPTY, afterWriters);
   }
 
   /** Acquires the exclusive lock only if it is free and has no waiters. */
   public CompletableFuture<Optional<Held>> tryWrite(Session session) {
-    return fairWaitQueue.enterIfFree(
-        session, FairWaitQueue.ownKey(writers, session), Bytes.EMPTY, afterAll);
+    return fairWaitQueue.enterIfFree(session, writers, Bytes.EMPTY, afterAll);
   }
 }

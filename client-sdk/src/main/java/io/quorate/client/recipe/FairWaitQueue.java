@@ -1,6 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.Compare;
+import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
@@ -8,13 +9,15 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Session;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A first-come, first-served queue under a key prefix. Each waiter puts its own key under its
@@ -32,14 +35,13 @@ final class FairWaitQueue {
    *
    * @param ahead waiters that can block
    * @param most maximum number of keys to consider
-   * @param blockedBy receives the keys ahead, latest first; returns the range where a deletion must
-   *     happen before the next check, or an empty value if the waiter is not blocked
+   * @param isBlocked receives the keys ahead, latest first; the next check follows the deletion of
+   *     one of them
    */
-  record Rule(Waiters ahead, int most, Function<List<KeyValue>, Optional<KeyRange>> blockedBy) {
+  record Rule(Waiters ahead, int most, Predicate<List<KeyValue>> isBlocked) {
     /** Blocks while any waiter is ahead. */
     static Rule alone(Waiters ahead) {
-      return new Rule(
-          ahead, 1, before -> before.stream().findFirst().map(kv -> KeyRange.single(kv.key())));
+      return new Rule(ahead, 1, before -> !before.isEmpty());
     }
   }
 
@@ -49,25 +51,19 @@ final class FairWaitQueue {
     this.client = client;
   }
 
-  /** Returns a unique key for a waiter. */
-  static Bytes ownKey(Bytes prefix, Session session) {
-    return prefix.concat(Bytes.utf8(
-        String.format("%016x-%016x", session.id(), ThreadLocalRandom.current().nextLong())));
-  }
-
   /**
    * Takes a place and waits until no one is ahead. The place is released when the future completes
    * otherwise: by {@code cancel}, by {@code orTimeout}, or because a {@code get} was interrupted or
    * timed out.
    */
-  CancellingFuture<Held> enter(Session session, Bytes key, Bytes value, Rule rule) {
-    return begin(session, key, value, rule, /* waits= */ true);
+  CancellingFuture<Held> enter(Session session, Bytes prefix, Bytes value, Rule rule) {
+    return begin(session, prefix, value, rule, /* waits= */ true);
   }
 
   /** Takes a place, and releases it at once if others are ahead. */
   CompletableFuture<Optional<Held>> enterIfFree(
-      Session session, Bytes key, Bytes value, Rule rule) {
-    return begin(session, key, value, rule, /* waits= */ false)
+      Session session, Bytes prefix, Bytes value, Rule rule) {
+    return begin(session, prefix, value, rule, /* waits= */ false)
         .thenApply(Optional::of)
         .exceptionally(failure -> {
           if (Futures.cause(failure) instanceof Taken) {
@@ -85,17 +81,36 @@ final class FairWaitQueue {
   }
 
   private CancellingFuture<Held> begin(
-      Session session, Bytes key, Bytes value, Rule rule, boolean waits) {
+      Session session, Bytes prefix, Bytes value, Rule rule, boolean waits) {
     CancellingFuture<Held> result = new CancellingFuture<>();
+    Bytes id = WaiterIds.take(session);
+    Bytes key = prefix.concat(id);
+    AtomicInteger attempts = new AtomicInteger();
     CompletableFuture<Long> place = IdempotentRetry.retryWhileTemporary(
-        client, () -> take(session, key, value), () -> !result.isDone());
+        client,
+        () -> {
+          attempts.incrementAndGet();
+          return take(session, key, value);
+        },
+        () -> !result.isDone());
+    Runnable onDeleted = () -> {
+      // A failed attempt may still put the key. The reset allows only one reuse.
+      if (attempts.compareAndSet(1, 0)) {
+        WaiterIds.giveBack(session, id);
+      }
+    };
     Session.Reliance registration =
         session.relied(why -> result.completeExceptionally(IdempotentRetry.lost(client, why, key)));
     Futures.onComplete(result, (held, failure) -> {
       registration.close();
       if (failure != null) {
-        Futures.onComplete(
-            place, (revision, unknownOutcome) -> leave(session, key, unknownOutcome != null));
+        Futures.onComplete(place, (revision, unknownOutcome) -> {
+          if (unknownOutcome == null) {
+            leave(session, key, Compare.createRevision(key, Relation.EQUAL, revision), onDeleted);
+          } else {
+            leaveUnknownPlace(session, key);
+          }
+        });
       }
     });
     Futures.onComplete(place, (revision, failure) -> {
@@ -104,7 +119,13 @@ final class FairWaitQueue {
       } else {
         new ConditionWaiter<>(
                 client,
-                () -> check(session, key, revision, rule, waits),
+                key,
+                () -> check(
+                    key,
+                    revision,
+                    rule,
+                    waits,
+                    () -> Held.created(client, session, key, revision, onDeleted)),
                 result,
                 held -> held.lose(Loss.RELEASED))
             .begin();
@@ -126,15 +147,15 @@ final class FairWaitQueue {
   }
 
   private CompletableFuture<ConditionWaiter.Seen<Held>> check(
-      Session session, Bytes key, long place, Rule rule, boolean waits) {
+      Bytes key, long place, Rule rule, boolean waits, Supplier<Held> grant) {
     return rule.ahead().lastBefore(client, place, rule.most()).thenCompose(ahead -> {
-      Optional<KeyRange> blocked = rule.blockedBy().apply(ahead.kvs());
-      if (blocked.isEmpty()) {
-        return confirm(session, key, place);
+      if (!rule.isBlocked().test(ahead.kvs())) {
+        return confirm(key, place, grant);
       }
+      Set<Bytes> blocking = ahead.kvs().stream().map(KeyValue::key).collect(Collectors.toSet());
       return waits
-          ? CompletableFuture.completedFuture(ConditionWaiter.Seen.waitFor(
-              new ConditionWaiter.Awaited(blocked.get(), ahead.revision(), true)))
+          ? CompletableFuture.completedFuture(
+              ConditionWaiter.Seen.waitFor(new ConditionWaiter.Awaited(blocking, ahead.revision())))
           : CompletableFuture.failedFuture(new Taken());
     });
   }
@@ -143,30 +164,31 @@ final class FairWaitQueue {
    * No key is ahead, and none can appear there. Confirms that the waiter's own key still exists.
    */
   private CompletableFuture<ConditionWaiter.Seen<Held>> confirm(
-      Session session, Bytes key, long place) {
+      Bytes key, long place, Supplier<Held> grant) {
     return client.get(key).thenApply(own -> {
       if (own.isEmpty() || own.get().createRevision() != place) {
         throw new CompletionException(new LostException(Loss.KEY_GONE, key));
       }
-      return ConditionWaiter.Seen.enough(Held.created(client, session, key, place));
+      return ConditionWaiter.Seen.enough(grant.get());
     });
   }
 
-  /**
-   * Releases a place.
-   *
-   * @param outcomeUnknown whether a request with an unknown outcome may still put the key
-   */
-  private void leave(Session session, Bytes key, boolean outcomeUnknown) {
-    if (session.isLost()) {
-      return;
+  /** Releases a place. The condition keeps a late request from deleting a reused key. */
+  private void leave(Session session, Bytes key, Compare own, Runnable onDeleted) {
+    if (!session.isLost()) {
+      Futures.ignore(IdempotentRetry.retryWhileTemporary(
+              client,
+              () -> client.txn().when(own).then(TxnOp.delete(key)).commit(),
+              () -> !session.isLost())
+          .thenRun(onDeleted));
     }
-    Futures.ignore(IdempotentRetry.retryWhileTemporary(
-        client, () -> client.delete(key), () -> !session.isLost()));
-    if (outcomeUnknown) {
-      // The request can no longer be executed after its deadline.
-      IdempotentRetry.pause(client, client.base().config().requestTimeout().toMillis())
-          .execute(() -> leave(session, key, false));
-    }
+  }
+
+  /** Deletes a key now, and again after the deadline of the request that may still put it. */
+  private void leaveUnknownPlace(Session session, Bytes key) {
+    Runnable delete = () -> leave(session, key, Compare.exists(key), () -> {});
+    delete.run();
+    IdempotentRetry.pause(client, client.base().config().requestTimeout().toMillis())
+        .execute(delete);
   }
 }

@@ -1,11 +1,11 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.ClientClosedException;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.TxnOp;
-import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.Session;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
@@ -18,6 +18,8 @@ import io.quorate.model.KeyRange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ownership of a key under a session's lease: a lock, a permit, a leadership or a registration. It
@@ -26,33 +28,56 @@ import org.jspecify.annotations.Nullable;
  * time: use {@link #guard} in a transaction, or {@link #token} in another system. Thread-safe.
  */
 public final class Held implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Held.class);
+
   private final KvClient client;
   private final Session session;
   private final Bytes key;
   private final long token;
   private final Compare guard;
   private final CompletableFuture<Loss> lost = new CompletableFuture<>();
+  private final Runnable onDeleted;
+  private final WatchRetry retry;
   private volatile @Nullable Watch watch;
 
-  private Held(KvClient client, Session session, Bytes key, long token, Compare guard) {
+  private Held(
+      KvClient client, Session session, Bytes key, long token, Compare guard, Runnable onDeleted) {
     this.client = client;
     this.session = session;
     this.key = key;
     this.token = token;
     this.guard = guard;
+    this.onDeleted = onDeleted;
+    this.retry = new WatchRetry(client, KeyRange.single(key));
   }
 
   /** Creates the ownership of a key that was created for it. */
   static Held created(KvClient client, Session session, Bytes key, long revision) {
+    return created(client, session, key, revision, () -> {});
+  }
+
+  /** Same, with an action that follows each successful release. */
+  static Held created(
+      KvClient client, Session session, Bytes key, long revision, Runnable onDeleted) {
     return new Held(
-            client, session, key, revision, Compare.createRevision(key, Relation.EQUAL, revision))
+            client,
+            session,
+            key,
+            revision,
+            Compare.createRevision(key, Relation.EQUAL, revision),
+            onDeleted)
         .begin();
   }
 
   /** Creates the ownership of a key that may have existed under another lease. */
   static Held taken(KvClient client, Session session, Bytes key, long revision) {
     return new Held(
-            client, session, key, revision, Compare.lease(key, Relation.EQUAL, session.id()))
+            client,
+            session,
+            key,
+            revision,
+            Compare.lease(key, Relation.EQUAL, session.id()),
+            () -> {})
         .begin();
   }
 
@@ -111,7 +136,7 @@ public final class Held implements AutoCloseable {
     lose(Loss.RELEASED);
     return IdempotentRetry.retryWhileTemporary(
             client, () -> client.txn().when(guard).then(TxnOp.delete(key)).commit(), () -> true)
-        .thenAccept(done -> {});
+        .thenRun(onDeleted);
   }
 
   /** Releases the ownership and blocks until that is done. */
@@ -147,7 +172,7 @@ public final class Held implements AutoCloseable {
 
           @Override
           public void onEnd(Throwable cause) {
-            checkAgain();
+            recover(cause);
           }
         });
     watch = opened;
@@ -156,28 +181,34 @@ public final class Held implements AutoCloseable {
     }
   }
 
+  private void recover(Throwable cause) {
+    if (lost.isDone() || retry.schedule(cause, this::checkAgain)) {
+      return;
+    }
+    if (cause instanceof ClientClosedException) {
+      lose(Loss.SESSION_CLOSED);
+    } else {
+      LOG.warn("key={} can no longer be watched, and counts as lost", key, cause);
+      lose(Loss.UNPROVEN);
+    }
+  }
+
   /** Reads the key again after the watch ended, for example because of a compaction. */
   private void checkAgain() {
     if (lost.isDone()) {
       return;
     }
-    Futures.onComplete(
-        IdempotentRetry.later(client, () -> client.range(KeyRange.single(key))),
-        (found, failure) -> {
-          if (failure != null) {
-            if (Outage.isTemporary(failure)) {
-              checkAgain();
-            } else {
-              lose(Loss.UNPROVEN);
-            }
-            return;
-          }
-          Optional<KeyValue> kv = found.kvs().stream().findFirst();
-          if (kv.isPresent() && isOurs(kv.get())) {
-            watchKey(found.revision());
-          } else {
-            lose(Loss.KEY_GONE);
-          }
-        });
+    Futures.onComplete(client.range(KeyRange.single(key)), (found, failure) -> {
+      if (failure != null) {
+        recover(Futures.cause(failure));
+        return;
+      }
+      Optional<KeyValue> kv = found.kvs().stream().findFirst();
+      if (kv.isPresent() && isOurs(kv.get())) {
+        watchKey(found.revision());
+      } else {
+        lose(Loss.KEY_GONE);
+      }
+    });
   }
 }

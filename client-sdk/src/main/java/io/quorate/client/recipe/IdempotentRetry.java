@@ -7,6 +7,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.LeaseLoss;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Bytes;
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Retries idempotent requests until they succeed or fail permanently. Thread-safe, never blocks.
@@ -21,6 +23,9 @@ import java.util.function.Supplier;
 final class IdempotentRetry {
   /** Delay between two attempts. Each attempt has already used its own deadline. */
   static final long PAUSE_MILLIS = 100;
+
+  private static final RepeatedFailureLog FAILURES = new RepeatedFailureLog(
+      "request of a recipe failed, retrying", LoggerFactory.getLogger(IdempotentRetry.class)::warn);
 
   private IdempotentRetry() {}
 
@@ -33,14 +38,22 @@ final class IdempotentRetry {
    */
   static <T> CompletableFuture<T> retryWhileTemporary(
       KvClient client, Supplier<CompletableFuture<T>> requestFactory, BooleanSupplier wanted) {
-    return requestFactory
-        .get()
-        .exceptionallyCompose(failure -> Outage.isTemporary(failure) && wanted.getAsBoolean()
-            ? later(client, () -> retryWhileTemporary(client, requestFactory, wanted))
-            : CompletableFuture.failedFuture(Futures.cause(failure)));
+    return start(requestFactory).exceptionallyCompose(failure -> {
+      if (!Outage.isTemporary(failure) || !wanted.getAsBoolean()) {
+        return CompletableFuture.failedFuture(Futures.cause(failure));
+      }
+      FAILURES.failed("cause=" + Futures.cause(failure));
+      return later(client, () -> retryWhileTemporary(client, requestFactory, wanted));
+    });
   }
 
-  static <T> CompletableFuture<T> later(KvClient client, Supplier<CompletableFuture<T>> step) {
+  /** Sends a request. An exception of a client's wrapper becomes the failure of the future. */
+  static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> request) {
+    return CompletableFuture.completedFuture(request).thenCompose(Supplier::get);
+  }
+
+  private static <T> CompletableFuture<T> later(
+      KvClient client, Supplier<CompletableFuture<T>> step) {
     return new CompletableFuture<Void>()
         .completeOnTimeout(null, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
         .thenComposeAsync(now -> step.get(), BaseClient.callbacks(client));

@@ -5,7 +5,6 @@ import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A semaphore with a fixed number of permits, granted in the order of arrival. {@link FairLock}
- * describes fencing and splits. Each released permit wakes all waiters, so use it for tens of
- * waiters, not thousands. Thread-safe.
+ * describes fencing and splits. A released permit wakes at most as many waiters as there are
+ * permits. Thread-safe.
  */
 public final class Semaphore {
   /** Maximum number of permits. Each check reads that many keys. */
@@ -48,32 +47,30 @@ public final class Semaphore {
 
   /** Waits for a permit, see {@link FairLock#acquire(Session)}. */
   public CompletableFuture<Held> acquire(Session session) {
-    return fairWaitQueue.enter(session, FairWaitQueue.ownKey(prefix, session), value, rule());
+    return fairWaitQueue.enter(session, prefix, value, rule());
   }
 
   /** Blocks until a permit is acquired, see {@link FairLock#acquire(Session, Duration)}. */
   public Optional<Held> acquire(Session session, Duration timeout) throws InterruptedException {
-    return fairWaitQueue
-        .enter(session, FairWaitQueue.ownKey(prefix, session), value, rule())
-        .await(timeout);
+    return fairWaitQueue.enter(session, prefix, value, rule()).await(timeout);
   }
 
   /** Acquires a permit only if one is free and has no waiters. */
   public CompletableFuture<Optional<Held>> tryAcquire(Session session) {
-    return fairWaitQueue.enterIfFree(session, FairWaitQueue.ownKey(prefix, session), value, rule());
+    return fairWaitQueue.enterIfFree(session, prefix, value, rule());
   }
 
   private FairWaitQueue.Rule rule() {
-    return new FairWaitQueue.Rule(Waiters.under(prefix), permits, this::blockedBy);
+    return new FairWaitQueue.Rule(Waiters.under(prefix), permits, this::isBlocked);
   }
 
-  private Optional<KeyRange> blockedBy(List<KeyValue> ahead) {
+  private boolean isBlocked(List<KeyValue> ahead) {
     for (KeyValue other : ahead) {
       if (!other.value().equals(value)) {
         throw new IllegalStateException("the semaphore " + prefix + " has " + other.value()
             + " permits configured by other clients, not " + permits);
       }
     }
-    return ahead.size() < permits ? Optional.empty() : Optional.of(KeyRange.prefix(prefix));
+    return ahead.size() >= permits;
   }
 }

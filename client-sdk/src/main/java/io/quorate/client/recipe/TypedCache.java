@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A {@link CachedPrefix} of the keys of a typed view. It holds the stored form and decodes on each
- * read, so a value that the codec refuses fails only the reads that return it. Thread-safe.
+ * read, so a value that the codec refuses fails only the reads that return it. All reads fail like
+ * {@link CachedPrefix#view} when the copy is no longer updated. Thread-safe.
  */
 public final class TypedCache<K, V> implements AutoCloseable {
   private final TypedView<K, V> view;

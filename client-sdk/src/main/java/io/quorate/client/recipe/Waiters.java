@@ -2,6 +2,7 @@ package io.quorate.client.recipe;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
+import io.quorate.client.PageReader;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RevisionFilter;
@@ -9,10 +10,10 @@ import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The waiters of one queue. Other keys under its prefix, such as data or the waiters of a longer
@@ -22,12 +23,8 @@ import java.util.regex.Pattern;
  * @param prefixes prefixes that the id of a waiter follows directly
  */
 record Waiters(KeyRange range, List<Bytes> prefixes) {
-  /** Keys per read once a key that is no waiter was found. */
-  private static final int PAGE_KEYS = 256;
-
   /**
-   * The lease and a random number, see {@link FairWaitQueue#ownKey}; or only the lease, as in
-   * etcd's locks.
+   * The lease and a random number, see {@link WaiterIds}; or only the lease, as in etcd's locks.
    */
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}|-?[0-9a-f]{1,16}");
 
@@ -68,29 +65,35 @@ record Waiters(KeyRange range, List<Bytes> prefixes) {
         .range(range, options)
         .thenCompose(page -> page.kvs().stream().allMatch(this::contains)
             ? CompletableFuture.completedFuture(page)
-            : collect(
-                client, options.at(page.revision()).withBelowCompacted(), page, new ArrayList<>()));
+            : collect(client, allKeys(client, filter, page.revision()), options, List.of()));
   }
 
+  /** Omits the values, since keys that are no waiters can have large ones. */
+  private PageReader allKeys(KvClient client, RevisionFilter filter, long revision) {
+    return client.pages(
+        range,
+        RangeOptions.DEFAULT
+            .filtered(filter)
+            .at(revision)
+            .withBelowCompacted()
+            .withKeysOnly()
+            .withoutCount());
+  }
+
+  /** Selects the waiters in one pass. A sorted page would cost the store one pass each. */
   private CompletableFuture<RangeResult> collect(
-      KvClient client, RangeOptions options, RangeResult page, List<KeyValue> found) {
-    page.kvs().stream()
-        .filter(this::contains)
-        .limit(options.limit() - found.size())
-        .forEach(found::add);
-    // A waiter is alone in its create revision, so the next page can start after the revision of
-    // the last key.
-    long last = page.kvs().isEmpty() ? 0 : page.kvs().get(page.kvs().size() - 1).createRevision();
-    boolean ascending = options.order() == SortOrder.ASCENDING;
-    if (found.size() == options.limit() || !page.more() || (!ascending && last <= 1)) {
-      return withValues(client, options.revision(), found);
-    }
-    RevisionFilter rest =
-        ascending ? new RevisionFilter(0, 0, last + 1, 0) : new RevisionFilter(0, 0, 0, last - 1);
-    return client
-        // Keys that are no waiters can have large values.
-        .range(range, options.filtered(rest).withLimit(PAGE_KEYS).withKeysOnly())
-        .thenCompose(next -> collect(client, options, next, found));
+      KvClient client, PageReader pages, RangeOptions wanted, List<KeyValue> found) {
+    return pages.next().thenCompose(page -> {
+      if (page.isEmpty()) {
+        return withValues(client, pages.revision(), found);
+      }
+      List<KeyValue> best = Stream.concat(found.stream(), page.get().kvs().stream())
+          .filter(this::contains)
+          .sorted(wanted.comparator())
+          .limit(wanted.limit())
+          .toList();
+      return collect(client, pages, wanted, best);
+    });
   }
 
   private static CompletableFuture<RangeResult> withValues(

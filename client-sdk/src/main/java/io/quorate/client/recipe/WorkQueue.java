@@ -1,10 +1,9 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.Compare;
-import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
-import io.quorate.client.PutOptions;
+import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
@@ -13,7 +12,6 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,13 +27,10 @@ import java.util.function.Function;
  *
  * <p>The key of an item is {@code name/} and the revision of the keyspace when it was put. So an
  * item that is put after another was acknowledged comes later in the queue. The key of its claim
- * has the suffix {@code /c}. Each change wakes all waiting workers.
+ * has the suffix {@code /c}. The workers of one client share one watch of the queue, which ends
+ * within a minute after the last {@code take}.
  */
 public final class WorkQueue {
-  private static final Bytes CLAIM = Bytes.utf8("/c");
-  /** Page size of the search for an unclaimed item. */
-  private static final int PAGE = 100;
-
   private final KvClient client;
   private final Bytes prefix;
 
@@ -98,83 +93,34 @@ public final class WorkQueue {
     Session.Reliance registration = session.relied(
         why -> taken.completeExceptionally(IdempotentRetry.lost(client, why, prefix)));
     Futures.onComplete(taken, (item, failure) -> registration.close());
-    new ConditionWaiter<>(
-            client,
-            () -> check(session, prefix, 0).thenApply(seen -> seen.map(wrap)),
-            taken,
-            giveBack)
-        .begin();
+    QueueDispatcher.submit(prefix, new QueueDispatcher.Worker(client, session, taken, claimed -> {
+      Bytes claim = ItemClaim.keyOf(claimed.item().key());
+      T item = wrap.apply(
+          new Item(claimed.item(), Held.created(client, session, claim, claimed.revision())));
+      if (!taken.complete(item)) {
+        giveBack.accept(item);
+      }
+    }));
     return taken;
   }
 
-  /** Returns the number of items, including claimed ones. */
+  /** Returns the number of items, including claimed ones. Reads all keys of the queue. */
   public CompletableFuture<Long> size() {
-    return client
-        .range(KeyRange.prefix(prefix), RangeOptions.DEFAULT.withKeysOnly().withoutCount())
-        .thenApply(
-            found -> found.kvs().stream().filter(kv -> !isClaim(kv.key())).count());
+    return count(
+        client.pages(
+            KeyRange.prefix(prefix), RangeOptions.DEFAULT.withKeysOnly().withoutCount()),
+        0);
   }
 
-  private static boolean isClaim(Bytes key) {
-    int length = key.length();
-    return length > CLAIM.length() && key.slice(length - CLAIM.length(), length).equals(CLAIM);
-  }
-
-  /** Searches one page. All pages are read at one revision. */
-  private CompletableFuture<ConditionWaiter.Seen<Item>> check(
-      Session session, Bytes from, long revision) {
-    RangeOptions page = RangeOptions.DEFAULT.withLimit(PAGE).withoutCount().at(revision);
-    KeyRange rest = KeyRange.of(from, prefix.prefixEnd());
-    return client.range(rest, page).thenCompose(found -> {
-      List<KeyValue> kvs = found.kvs();
-      for (int i = 0; i < kvs.size(); i++) {
-        KeyValue kv = kvs.get(i);
-        boolean last = i + 1 == kvs.size();
-        if (last && found.more()) {
-          // The claim of the last item, if any, is on the next page.
-          return check(session, kv.key(), found.revision());
-        }
-        if (!isClaim(kv.key()) && (last || !kvs.get(i + 1).key().equals(kv.key().concat(CLAIM)))) {
-          return claim(session, kv);
-        }
+  private static CompletableFuture<Long> count(PageReader pages, long before) {
+    return pages.next().thenCompose(page -> {
+      if (page.isEmpty()) {
+        return CompletableFuture.completedFuture(before);
       }
-      return CompletableFuture.completedFuture(
-          ConditionWaiter.Seen.waitFor(new ConditionWaiter.Awaited(
-              KeyRange.prefix(prefix), found.revision(), /* deletesOnly= */ false)));
+      long items =
+          page.get().kvs().stream().filter(kv -> !ItemClaim.isClaim(kv.key())).count();
+      return count(pages, before + items);
     });
-  }
-
-  private CompletableFuture<ConditionWaiter.Seen<Item>> claim(Session session, KeyValue item) {
-    Bytes claim = item.key().concat(CLAIM);
-    Bytes nonce = Bytes.utf8(String.format("%016x", ThreadLocalRandom.current().nextLong()));
-    PutOptions underLease = PutOptions.DEFAULT.withLease(session.id());
-    // The nonce shows after an unknown outcome whether the claim is this one.
-    return IdempotentRetry.retryWhileTemporary(
-            client,
-            () -> client
-                .txn()
-                .when(
-                    Compare.modRevision(item.key(), Relation.EQUAL, item.modRevision()),
-                    Compare.absent(claim))
-                .then(TxnOp.put(claim, nonce, underLease))
-                .otherwise(TxnOp.get(claim))
-                .commit(),
-            () -> !session.isLost())
-        .exceptionallyCompose(
-            failure -> CompletableFuture.failedFuture(IdempotentRetry.ofSession(failure, claim)))
-        .thenApply(done -> {
-          if (done.succeeded()) {
-            return seen(session, item, claim, done.revision());
-          }
-          Optional<KeyValue> other = done.range(0).kvs().stream().findFirst();
-          return other.isPresent() && other.get().value().equals(nonce)
-              ? seen(session, item, claim, other.get().createRevision())
-              : ConditionWaiter.Seen.again();
-        });
-  }
-
-  private ConditionWaiter.Seen<Item> seen(Session session, KeyValue item, Bytes claim, long token) {
-    return ConditionWaiter.Seen.enough(new Item(item, Held.created(client, session, claim, token)));
   }
 
   /** A claimed item. Thread-safe. */
