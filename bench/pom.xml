@@ -38,6 +38,26 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- A user's own YCSB finds the bindings in lib/ of the archive. The commands and their libraries are in lib/tools. -->
+            <id>ycsb-binding</id><goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>ycsb</classifier>
+              <outputDirectory>${project.build.directory}/binding</outputDirectory>
+              <includes>
+                <include>io/quorate/bench/ycsb/*Ycsb.class</include>
+                <include>io/quorate/bench/ycsb/*Store*.class</include>
+                <include>io/quorate/bench/ycsb/Record*.class</include>
+                <include>io/quorate/bench/ycsb/YcsbBinding.class</include>
+                <include>io/quorate/bench/setup/UnaryCall*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- What the launcher adds to the class path of cli. The archive has the same list: distribution/src/assembly/archive.xml. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>

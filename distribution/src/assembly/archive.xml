@@ -8,6 +8,10 @@
   <baseDirectory>quorate-${project.version}</baseDirectory>
   <files>
     <file><source>${project.basedir}/../quorate</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+    <file>
+      <source>${project.basedir}/../bench/target/binding/quorate-bench-${project.version}-ycsb.jar</source>
+      <outputDirectory>lib</outputDirectory><destName>quorate-ycsb-binding-${project.version}.jar</destName><fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet><directory>${project.build.directory}/generated-files</directory><outputDirectory>/</outputDirectory><fileMode>0644</fileMode></fileSet>

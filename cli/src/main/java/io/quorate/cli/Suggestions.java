@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Explains a mistyped command or option, or one of etcdctl, and names the right one. Pure. */
-final class Suggestions {
+public final class Suggestions {
   private static final String ETCDCTL = "etcdctl with the client port of a store";
 
   /** Replacements of commands that Quorate does not have, by their first one or two words. */
@@ -144,7 +144,7 @@ final class Suggestions {
   }
 
   /** Returns the most similar name, if the difference can be a typing error. */
-  static Optional<String> closest(String typed, Collection<String> names) {
+  public static Optional<String> closest(String typed, Collection<String> names) {
     String word = typed.toLowerCase(Locale.ROOT).replace('_', '-');
     int allowed = Math.min(2, word.replace("-", "").length() / 3);
     return names.stream()

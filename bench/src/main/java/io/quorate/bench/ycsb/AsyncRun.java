@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
@@ -22,20 +22,20 @@ final class AsyncRun {
   /** An operation that has started, with YCSB's name for its kind. */
   record Operation(String kind, CompletableFuture<?> response) {}
 
-  private record Tally(Recorder micros, AtomicLong count) {}
-
   private static final String FAILED = "-FAILED";
 
   private final Phase phase;
   private final Timeline timeline;
+  private final RunControl control;
   private final Consumer<String> progress;
-  private final Map<String, Tally> tallies = new ConcurrentSkipListMap<>();
+  private final Map<String, Recorder> latencies = new ConcurrentSkipListMap<>();
   private long start;
   private long sampled;
   private long sampledCount;
 
-  /** @param progress receives a line for each interval of the timeline */
-  AsyncRun(Phase phase, Timeline timeline, Consumer<String> progress) {
+  /** @param progress receives a line for each status interval */
+  AsyncRun(Phase phase, Timeline timeline, RunControl control, Consumer<String> progress) {
+    this.control = control;
     this.phase = phase;
     this.timeline = timeline;
     this.progress = progress;
@@ -47,20 +47,18 @@ final class AsyncRun {
    * @param rate operations per second; 0 starts each as soon as fewer than the maximum are in
    *     progress
    * @param maxInFlight maximum number of operations in progress
-   * @return the counts of successes and failures in YCSB's text format
    */
-  String run(Supplier<Operation> operations, long rate, int maxInFlight)
-      throws InterruptedException {
-    Schedule schedule = (rate == 0 ? Schedule.UNPACED : Schedule.atRate((double) rate))
+  void run(Supplier<Operation> operations, long rate, int maxInFlight) throws InterruptedException {
+    Schedule planned = (rate == 0 ? Schedule.UNPACED : Schedule.atRate((double) rate))
         .limit(phase.operations() == 0 ? Long.MAX_VALUE : phase.operations());
+    Schedule schedule =
+        (number, now) -> control.isStopped() ? Schedule.END : planned.due(number, now);
     LoadGenerator load = new LoadGenerator(maxInFlight);
     timeline.start();
     start = System.nanoTime();
     sampled = start;
     try (TaskScheduler sampler = new TaskScheduler("timeline")) {
-      sampler
-          .task("sample of the timeline", this::sample)
-          .every(Duration.ofSeconds(phase.settings().number("status.interval", 1)));
+      sampler.task("sample of the timeline", this::sample).every(Duration.ofSeconds(1));
       load.send(
           phase.seconds() == 0 ? schedule : schedule.limit(Duration.ofSeconds(phase.seconds())),
           (number, due) -> {
@@ -73,33 +71,29 @@ final class AsyncRun {
       load.drain();
     }
     sample();
-    StringBuilder results = new StringBuilder();
-    tallies.forEach((kind, tally) -> results.append(YcsbText.line(
-        kind.replace(FAILED, ""),
-        kind.endsWith(FAILED) ? "Return=ERROR" : "Return=OK",
-        tally.count())));
-    return results.toString();
   }
 
   private void sample() {
     long now = System.nanoTime();
-    tallies.forEach((kind, tally) -> timeline.add(
-        kind, (sampled - start) / 1e9, (now - start) / 1e9, tally.micros().getIntervalHistogram()));
-    long count =
-        tallies.values().stream().mapToLong(tally -> tally.count().get()).sum();
-    progress.accept(phase.progress(
-        Math.round((now - start) / 1e9),
-        count,
-        Math.round((count - sampledCount) * 1e9 / Math.max(1, now - sampled))));
+    long count = 0;
+    for (Map.Entry<String, Recorder> kind : latencies.entrySet()) {
+      Histogram micros = kind.getValue().getIntervalHistogram();
+      timeline.add(kind.getKey(), (sampled - start) / 1e9, (now - start) / 1e9, micros);
+      count += micros.getTotalCount();
+    }
+    long second = Math.round((now - start) / 1e9);
+    long rate = Math.round(count * 1e9 / Math.max(1, now - sampled));
     sampled = now;
-    sampledCount = count;
+    sampledCount += count;
+    control.addRate(second, rate);
+    if (phase.showsProgressAt(second)) {
+      progress.accept(phase.progress(second, sampledCount, rate));
+    }
   }
 
   private void record(String kind, long nanos, @Nullable Throwable failure) {
-    Tally tally = tallies.computeIfAbsent(
-        failure == null ? kind : kind + FAILED,
-        first -> new Tally(new Recorder(3), new AtomicLong()));
-    tally.micros().recordValue(nanos / 1000);
-    tally.count().incrementAndGet();
+    latencies
+        .computeIfAbsent(failure == null ? kind : kind + FAILED, first -> new Recorder(3))
+        .recordValue(nanos / 1000);
   }
 }

@@ -58,6 +58,15 @@ record Phase(Kind kind, YcsbSettings settings, long warmupSeconds) {
         : Integer.MAX_VALUE;
   }
 
+  boolean showsProgress() {
+    return settings.text("status", "true").equals("true");
+  }
+
+  /** Returns whether a second ends one of the user's status intervals. */
+  boolean showsProgressAt(long second) {
+    return showsProgress() && second % settings.number("status.interval", 1) == 0;
+  }
+
   /** Returns the progress line after so many seconds and operations, with the time left. */
   String progress(long elapsed, long done, long rate) {
     StringBuilder line = new StringBuilder().append(elapsed).append(" s: ").append(done);

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  */
 record Setting(String name, String value, String origin) {
   private static final int FILE_BYTES_MAX = 1 << 20;
+  private static final String LINE = ", line ";
 
   /** @throws IllegalArgumentException if the value is not valid */
   static Setting of(String name, Supplier<String> value, String origin) {
@@ -42,12 +43,16 @@ record Setting(String name, String value, String origin) {
     }
     List<Setting> settings = ConfigLine.parse(content).stream()
         .map(line ->
-            of(line.name(), () -> line.value(/* list= */ false), file + ", line " + line.number()))
+            of(line.name(), () -> line.value(/* list= */ false), file + LINE + line.number()))
         .toList();
     if (settings.isEmpty()) {
       throw new IllegalArgumentException(file + " sets no property");
     }
     return settings;
+  }
+
+  boolean isFromFile() {
+    return origin.contains(LINE);
   }
 
   /** Returns the exception that refuses this setting. */

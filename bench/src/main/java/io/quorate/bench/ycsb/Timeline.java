@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -19,6 +21,13 @@ final class Timeline {
   private static final Set<String> SINGLE_OPERATIONS =
       Set.of("READ", "UPDATE", "INSERT", "SCAN", "DELETE");
 
+  /** An operation, and the name of its failure if it has failed. */
+  private static final Pattern RESULT = Pattern.compile(
+      "(" + READ_MODIFY_WRITE + "|" + String.join("|", SINGLE_OPERATIONS) + ")(?:-(.+))?");
+
+  /** Intervals last a second, and need not begin exactly at the end of the warm-up. */
+  private static final double MAX_OVERLAP_SECONDS = 0.5;
+
   /** The rate in a shorter interval would be mostly chance. */
   private static final double MIN_POINT_SECONDS = 0.5;
 
@@ -31,16 +40,17 @@ final class Timeline {
   /** A value at a time. */
   record Sample(double second, double value) {}
 
-  private final long warmupSeconds;
   private final boolean withParts;
   private final Map<String, List<Point>> points = new TreeMap<>();
   private final Map<String, Histogram> measured = new TreeMap<>();
+  private final Map<String, Long> counts = new TreeMap<>();
   private final List<Sample> successes = new ArrayList<>();
 
   /** Changes of the number of stores, by seconds since 1970. */
   private final List<Sample> stores = new ArrayList<>();
 
   private long startMillis = System.currentTimeMillis();
+  private long warmupSeconds;
   private long measuredSuccesses;
   private double from = Double.POSITIVE_INFINITY;
   private double to;
@@ -69,6 +79,7 @@ final class Timeline {
   synchronized void add(String kind, double start, double end, Histogram micros) {
     long count = micros.getTotalCount();
     long operations = weight(kind) * count;
+    counts.merge(kind, count, Long::sum);
     if (start <= warmupSeconds) {
       respondedInWarmup = true;
     }
@@ -78,7 +89,7 @@ final class Timeline {
           .computeIfAbsent(kind, first -> new ArrayList<>())
           .add(new Point(end, count / (end - start), millis(micros, 50), millis(micros, 99)));
     }
-    if ((start + end) / 2 >= warmupSeconds) {
+    if (warmupSeconds == 0 || start >= warmupSeconds - MAX_OVERLAP_SECONDS) {
       from = Math.min(from, start);
       if (count > 0) {
         to = Math.max(to, end);
@@ -120,7 +131,31 @@ final class Timeline {
     return changes;
   }
 
-  long warmupSeconds() {
+  /** Shortens the warm-up. No later interval may have been added. */
+  synchronized void endWarmup(long second) {
+    warmupSeconds = second;
+  }
+
+  synchronized boolean hasMeasurements() {
+    return !measured.isEmpty();
+  }
+
+  /**
+   * Returns the counts of successes and failures, with those of the warm-up, in YCSB's text format.
+   */
+  synchronized String results() {
+    StringBuilder text = new StringBuilder();
+    counts.forEach((kind, count) -> {
+      Matcher result = RESULT.matcher(kind);
+      if (count > 0 && result.matches()) {
+        text.append(YcsbText.line(
+            result.group(1), result.group(2) == null ? "Return=OK" : "Return=ERROR", count));
+      }
+    });
+    return text.toString();
+  }
+
+  synchronized long warmupSeconds() {
     return warmupSeconds;
   }
 

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,6 +74,12 @@ public final class YcsbCommand implements Callable<Integer> {
   private long warmup;
 
   @Option(
+      names = "--until-steady",
+      description =
+          "End the warm-up as soon as the rate has stopped rising. --warmup is then its limit.")
+  private boolean untilSteady;
+
+  @Option(
       names = "--async",
       description =
           "Use the asynchronous client instead of YCSB's threads. With --rate, operations start at fixed times, and latency counts from these; without it, --threads operations are in progress.")
@@ -108,6 +117,7 @@ public final class YcsbCommand implements Callable<Integer> {
     YcsbSettings settings = workload.settings(optionsAsSettings());
     List<Phase> phases = phases(settings);
     check(settings);
+    warnOfUnused(settings);
     Properties properties = new Properties();
     properties.putAll(connection.properties());
     properties.putAll(settings.properties());
@@ -180,12 +190,23 @@ public final class YcsbCommand implements Callable<Integer> {
     if (needsTimeline()) {
       String condition = "with --async, --warmup or --html";
       settings.require("exporter", YcsbProperties.TEXT_EXPORTER, condition);
-      settings.require("measurementtype", "hdrhistogram", condition);
-      settings.forbid("hdrhistogram.fileoutput", condition);
+
+      settings.require("hdrhistogram.fileoutput", "false", condition);
       settings.forbid("hdrhistogram.output.path", condition);
     }
+    if (untilSteady && warmup == 0) {
+      throw new IllegalArgumentException("--until-steady needs --warmup as its limit");
+    }
+    if (untilSteady && !async) {
+      // YCSB's client reports these only if it runs to its own end.
+      String condition = "with --until-steady, unless you add --async";
+      settings.require("dataintegrity", "false", condition);
+      settings.require("measurement.trackjvm", "false", condition);
+    }
     if (async) {
-      YcsbProperties.OF_YCSB_CLIENT.forEach(name -> settings.forbid(name, "with --async"));
+      YcsbProperties.OF_YCSB_CLIENT.stream()
+          .filter(name -> !settings.isFromFile(name))
+          .forEach(name -> settings.forbid(name, "with --async"));
       settings.require("workload", YcsbProperties.CORE_WORKLOAD, "with --async");
       if (!jvmOptions.isEmpty()) {
         throw new IllegalArgumentException(
@@ -197,6 +218,33 @@ public final class YcsbCommand implements Callable<Integer> {
     }
     Optional.ofNullable(html).ifPresent(ResultPage::requireWritable);
     settings.find("exportfile").map(Path::of).ifPresent(ResultPage::requireWritable);
+  }
+
+  private void warnOfUnused(YcsbSettings settings) {
+    Set<String> unused = new TreeSet<>();
+    settings.unknown().forEach(setting -> unused.add(setting.name()));
+    if (async) {
+      YcsbProperties.OF_YCSB_CLIENT.stream().filter(settings::isFromFile).forEach(unused::add);
+    }
+    if (!measurementType(settings).equals(settings.measurementType())) {
+      unused.add("measurementtype");
+    }
+    if (!unused.isEmpty()) {
+      report("quorate: warning: these properties have no effect in this run: "
+          + String.join(", ", unused));
+    }
+  }
+
+  /** Returns the type in effect. YCSB's other types cannot omit a warm-up. */
+  private String measurementType(YcsbSettings settings) {
+    String type = settings.measurementType();
+    return async || warmup > 0 || (html != null && type.equals("timeseries"))
+        ? "hdrhistogram"
+        : type;
+  }
+
+  private boolean printsTable(YcsbSettings settings) {
+    return settings.exportsText() && !raw && measurementType(settings).equals("hdrhistogram");
   }
 
   private boolean needsTimeline() {
@@ -240,24 +288,34 @@ public final class YcsbCommand implements Callable<Integer> {
       for (Phase phase : phases) {
         boolean last = !phase.isLoad() || phases.size() == 1;
         Timeline timeline = new Timeline(phase.warmupSeconds(), /* withParts= */ !async);
-        String measured;
+        RunControl control = new RunControl(phase, timeline, untilSteady);
+        StopSignal signal = new StopSignal(control::stop);
         try (TaskScheduler counter = new TaskScheduler("store-count")) {
-          if (last && html != null) {
+          if (html != null) {
             countStores(target, timeline);
             counter
                 .task("count of the stores", () -> countStores(target, timeline))
                 .every(Duration.ofSeconds(1));
           }
-          measured = store == null
-              ? runThreads(phase, target, last && needsTimeline() ? timeline : null)
-              : runAsync(phase, store, timeline, last);
-        }
-        boolean succeeded = print(phase, measured);
-        if (last && !measured.isEmpty()) {
-          save(phase, target, measured, timeline);
-        }
-        if (!succeeded) {
-          return ExitCode.NO;
+          String measured = store == null
+              ? runThreads(phase, target, timeline, control)
+              : runAsync(phase, store, timeline, control, last);
+          if (control.isStopped() && measured.isEmpty()) {
+            report("The run was stopped before it had a measurement.");
+            return ExitCode.NO;
+          }
+          boolean succeeded = print(phase, measured);
+          if (!phase.isLoad()) {
+            control.remark().ifPresent(this::report);
+          }
+          if ((last || control.isStopped()) && !measured.isEmpty()) {
+            save(phase, target, measured, timeline);
+          }
+          if (!succeeded || (control.isStopped() && !last)) {
+            return ExitCode.NO;
+          }
+        } finally {
+          signal.release();
         }
       }
       return ExitCode.OK;
@@ -274,14 +332,27 @@ public final class YcsbCommand implements Callable<Integer> {
   }
 
   /** Runs a phase with YCSB's client, and returns the measurements. */
-  private String runThreads(Phase phase, Target target, @Nullable Timeline timeline)
+  private String runThreads(Phase phase, Target target, Timeline timeline, RunControl control)
       throws IOException, InterruptedException {
-    String whole = new YcsbRun(phase, target.binding()).run(timeline, line -> {
-      if (showsProgress(phase) || !YcsbText.isStatus(line)) {
+    YcsbSettings settings = phase.settings();
+    // After Ctrl-C, the timeline is the only source of a table.
+    boolean logged =
+        needsTimeline() || (printsTable(settings) && !settings.isSet("hdrhistogram.fileoutput"));
+    Consumer<String> errors = line -> {
+      boolean shown = YcsbText.status(line)
+          .filter(at -> logged)
+          .map(at -> phase.showsProgressAt(at.second()))
+          .orElse(phase.showsProgress() || !YcsbText.isStatus(line));
+      if (shown) {
         (raw ? Optional.of(line) : YcsbText.progress(line, phase)).ifPresent(this::report);
       }
-    });
-    return timeline == null || warmup == 0 || !YcsbText.hasSuccess(whole)
+    };
+    YcsbRun run = new YcsbRun(phase, target.binding(), measurementType(settings), control);
+    String whole = run.run(logged ? timeline : null, errors, spec.commandLine().getOut());
+    if (control.isStopped() && whole.isEmpty()) {
+      return totals(phase, timeline, control);
+    }
+    return phase.warmupSeconds() == 0 || !YcsbText.hasSuccess(whole)
         ? whole
         : timeline.export(phase.settings().percentiles()) + YcsbText.results(whole);
   }
@@ -291,33 +362,31 @@ public final class YcsbCommand implements Callable<Integer> {
    *
    * @param last false for a load that only prepares the run, and so has no limit of its rate
    */
-  private String runAsync(Phase phase, AsyncStore store, Timeline timeline, boolean last)
+  private String runAsync(
+      Phase phase, AsyncStore store, Timeline timeline, RunControl control, boolean last)
       throws InterruptedException {
     AsyncWorkload work = new AsyncWorkload(store, phase.properties());
     long rate = last ? phase.settings().number("target", 0) : 0;
     int threads = last ? (int) phase.settings().number("threadcount", 1) : LOAD_IN_FLIGHT;
-    String results = new AsyncRun(phase, timeline, showsProgress(phase) ? this::report : line -> {})
+    new AsyncRun(phase, timeline, control, this::report)
         .run(phase.isLoad() ? work::load : work::next, rate, rate == 0 ? threads : MAX_IN_FLIGHT);
-    return timeline.export(phase.settings().percentiles()) + results;
+    return totals(phase, timeline, control);
   }
 
-  private static boolean showsProgress(Phase phase) {
-    return phase.settings().text("status", "true").equals("true");
+  private static String totals(Phase phase, Timeline timeline, RunControl control) {
+    return control.isStopped() && !timeline.hasMeasurements()
+        ? ""
+        : timeline.export(phase.settings().percentiles()) + timeline.results();
   }
 
   /** Prints the measurements of a phase. Returns whether all its operations succeeded. */
   private boolean print(Phase phase, String measured) {
     YcsbSettings settings = phase.settings();
-    boolean text = settings
-        .text("exporter", YcsbProperties.TEXT_EXPORTER)
-        .equals(YcsbProperties.TEXT_EXPORTER);
-    boolean table =
-        text && !raw && settings.text("measurementtype", "hdrhistogram").equals("hdrhistogram");
     PrintWriter out = spec.commandLine().getOut();
-    if (text) {
+    if (settings.exportsText()) {
       out.println(phase.isLoad() ? "-- load" : "-- run " + workload.name());
     }
-    out.print(table ? YcsbText.table(measured, settings.percentiles()) : measured);
+    out.print(printsTable(settings) ? YcsbText.table(measured, settings.percentiles()) : measured);
     out.flush();
     if (YcsbText.hasFailure(measured)) {
       report("Some operations failed: see the lines with a Return= value other than OK.");

@@ -1,10 +1,12 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.cli.Suggestions;
 import io.quorate.cli.option.ConnectionOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -117,6 +119,14 @@ final class YcsbProperties {
     return new Rule("one of " + String.join(", ", choices), true, choices::contains);
   }
 
+  /** Returns the property of which an unknown name is probably a misspelling. */
+  static Optional<String> closest(String name) {
+    // Suggestions reads an underscore as a dash.
+    List<String> known =
+        RULES.keySet().stream().map(each -> each.replace('_', '-')).sorted().toList();
+    return Suggestions.closest(name, known).map(each -> each.replace('-', '_'));
+  }
+
   static boolean isKnown(String name) {
     return RULES.containsKey(name);
   }
@@ -135,6 +145,10 @@ final class YcsbProperties {
     if (!rule.accepts().test(plain)) {
       throw new IllegalArgumentException(
           name + " must be " + rule.expected() + ", not '" + value + "'");
+    }
+    // go-ycsb has a short name for it.
+    if (name.equals("workload") && plain.equals("core")) {
+      return CORE_WORKLOAD;
     }
     // Files for YCSB 0.15 and earlier name its former package.
     return name.equals("workload") || name.equals("exporter")

@@ -4,6 +4,8 @@ import io.quorate.bench.setup.ScratchDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.Reader;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,15 +18,21 @@ import org.jspecify.annotations.Nullable;
  * Runs a phase with YCSB's own client. It has a separate process, because that client exits its
  * process.
  */
-record YcsbRun(Phase phase, YcsbBinding binding) {
+record YcsbRun(Phase phase, YcsbBinding binding, String measurementType, RunControl control) {
+  private static final String RAW_FILE = "measurement.raw.output_file";
+
+  /** Ctrl-C reaches the client too, possibly before this process. */
+  private static final int EXIT_BY_SIGINT = 130;
+
   /**
    * Runs the phase.
    *
    * @param timeline receives the latencies over time
    * @param errors receives each line of the client's standard error
-   * @return what YCSB has exported; empty if its client has failed
+   * @param rawLatencies receives each latency of {@code measurementtype=raw}, unless it has a file
+   * @return what YCSB has exported; empty if its client has failed or was stopped
    */
-  String run(@Nullable Timeline timeline, Consumer<String> errors)
+  String run(@Nullable Timeline timeline, Consumer<String> errors, Writer rawLatencies)
       throws IOException, InterruptedException {
     // Only the user may read this directory. The properties may contain a password.
     try (ScratchDirectory scratch =
@@ -33,6 +41,8 @@ record YcsbRun(Phase phase, YcsbBinding binding) {
       Path file = scratch.path().resolve("properties");
       IntervalLogs logs = new IntervalLogs(scratch.path());
       Properties properties = properties(export);
+      Path raw = Files.createFile(scratch.path().resolve("raw"));
+      properties.putIfAbsent(RAW_FILE, raw.toString());
       if (timeline != null) {
         logs.enableIn(properties);
       }
@@ -43,11 +53,18 @@ record YcsbRun(Phase phase, YcsbBinding binding) {
         if (timeline != null && line.startsWith("Starting test")) {
           timeline.start();
         }
+        YcsbText.status(line).ifPresent(at -> control.addRate(at.second(), at.rate()));
         errors.accept(line);
       });
+      if (code == EXIT_BY_SIGINT) {
+        control.stop();
+      }
+      try (Reader lines = Files.newBufferedReader(raw)) {
+        lines.transferTo(rawLatencies);
+      }
       // After an exception in a binding, YCSB's client exits with 0 and exports nothing.
       String exported = code == 0 ? Files.readString(export) : "";
-      if (timeline != null && !exported.isEmpty()) {
+      if (timeline != null && (control.isStopped() || !exported.isEmpty())) {
         logs.addTo(timeline);
       }
       return exported;
@@ -64,6 +81,7 @@ record YcsbRun(Phase phase, YcsbBinding binding) {
     all.setProperty("status.interval", "1");
     all.putAll(phase.properties());
     all.putAll(binding.properties());
+    all.setProperty("measurementtype", measurementType);
     all.setProperty("exportfile", export.toString());
     return all;
   }
@@ -83,19 +101,18 @@ record YcsbRun(Phase phase, YcsbBinding binding) {
     return command;
   }
 
-  private static int execute(List<String> command, Consumer<String> errors)
+  private int execute(List<String> command, Consumer<String> errors)
       throws IOException, InterruptedException {
     Process client = new ProcessBuilder(command)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .start();
-    Thread reaper = new Thread(client::destroy, "ycsb-reaper");
-    Runtime.getRuntime().addShutdownHook(reaper);
+    // Process.destroy would also close the stream that this thread reads.
+    control.onStop(client.toHandle()::destroy);
     try (BufferedReader lines = client.errorReader()) {
       lines.lines().forEach(errors);
       return client.waitFor();
     } finally {
       client.destroy();
-      Runtime.getRuntime().removeShutdownHook(reaper);
     }
   }
 }

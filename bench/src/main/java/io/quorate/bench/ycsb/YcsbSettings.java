@@ -27,7 +27,7 @@ final class YcsbSettings {
   /**
    * @param defaults replace YCSB's defaults
    * @param settings a later one replaces an earlier one of the same name
-   * @throws IllegalArgumentException if no code would apply a setting, or if settings conflict
+   * @throws IllegalArgumentException if a name is misspelled, or if settings conflict
    */
   YcsbSettings(Map<String, String> defaults, List<Setting> settings) {
     values.putAll(defaults);
@@ -37,17 +37,43 @@ final class YcsbSettings {
     }
     // Another binding may know further properties and workloads.
     if (find("db").isEmpty()) {
-      for (Setting setting : settings) {
-        if (!YcsbProperties.isKnown(setting.name())) {
-          throw setting.refusal(
-              "is not a property of YCSB's core workload or of this binding: correct or remove it");
-        }
-      }
+      unknown().forEach(YcsbSettings::refuseIfMisspelled);
       require("workload", YcsbProperties.CORE_WORKLOAD, "without --db");
     }
     if (text("workload", "").equals(YcsbProperties.CORE_WORKLOAD)) {
       checkCoreWorkload();
     }
+  }
+
+  /**
+   * Returns the settings that neither YCSB nor the binding applies. Another binding may apply any.
+   */
+  List<Setting> unknown() {
+    return given.values().stream()
+        .filter(setting -> find("db").isEmpty() && !YcsbProperties.isKnown(setting.name()))
+        .toList();
+  }
+
+  /** Public files have properties of other bindings and versions, so other unknown names pass. */
+  private static void refuseIfMisspelled(Setting setting) {
+    Optional<String> meant = YcsbProperties.closest(setting.name());
+    if (meant.isPresent() || setting.name().startsWith("quorate.")) {
+      throw setting.refusal("is not a property of YCSB's core workload or of this binding: "
+          + meant.map(name -> "did you mean '" + name + "'?").orElse("correct or remove it"));
+    }
+  }
+
+  boolean isFromFile(String name) {
+    Setting setting = given.get(name);
+    return setting != null && setting.isFromFile();
+  }
+
+  String measurementType() {
+    return text("measurementtype", "hdrhistogram");
+  }
+
+  boolean exportsText() {
+    return text("exporter", YcsbProperties.TEXT_EXPORTER).equals(YcsbProperties.TEXT_EXPORTER);
   }
 
   private void checkCoreWorkload() {

@@ -20,20 +20,54 @@ final class YcsbText {
   private static final Pattern MEASUREMENT = Pattern.compile("\\[([^]]+)], ([^,]+), (\\S+)");
   private static final Pattern FAILURE = Pattern.compile("Return=(?!OK)");
 
+  /** What {@code measurement.trackjvm} samples. YCSB exports these values as latencies. */
+  private static final Map<String, String> JVM_SAMPLES = Map.of(
+      "THREAD_COUNT",
+      "threads",
+      "USED_MEM_MB",
+      "heap in MB",
+      "SYS_LOAD_AVG",
+      "load average",
+      "GCS",
+      "collections per interval",
+      "GCS_TIME",
+      "ms of collections per interval");
+
+  /** A status line: the operations since the start, and per second of the last interval. */
+  record Status(long second, long operations, long rate) {}
+
   private YcsbText() {}
+
+  /** Returns an empty value for other lines, and for a status without a rate. */
+  static Optional<Status> status(String line) {
+    Matcher status = STATUS.matcher(line);
+    return status.matches() && status.group(3) != null
+        ? Optional.of(new Status(
+            Long.parseLong(status.group(1)),
+            Long.parseLong(status.group(2)),
+            Long.parseLong(status.group(3))))
+        : Optional.empty();
+  }
+
+  /** Removes the prefix that YCSB gives a kind when it measures in two ways at once. */
+  static String plainKind(String kind) {
+    return kind.replaceFirst("^Hdr", "");
+  }
+
+  /** Returns whether a kind of measurement is the latency of the workload's operations. */
+  static boolean isLatency(String kind) {
+    return !kind.endsWith("CLEANUP")
+        && !kind.startsWith("Bucket")
+        && !JVM_SAMPLES.containsKey(kind);
+  }
 
   /**
    * Returns what to show for a line of YCSB's standard error. Unknown lines, such as errors, are
    * kept.
    */
   static Optional<String> progress(String line, Phase phase) {
-    Matcher status = STATUS.matcher(line);
-    if (status.matches()) {
-      return Optional.ofNullable(status.group(3))
-          .map(rate -> phase.progress(
-              Long.parseLong(status.group(1)),
-              Long.parseLong(status.group(2)),
-              Long.parseLong(rate)));
+    if (isStatus(line)) {
+      return status(line).map(at -> phase.progress(at.second(), at.operations(), at.rate()));
     }
     return NOISE.matcher(line.strip()).matches() ? Optional.empty() : Optional.of(line);
   }
@@ -71,11 +105,12 @@ final class YcsbText {
     return "[" + kind + "], " + name + ", " + value + "\n";
   }
 
-  /** Returns the exported lines that count successes and failures. */
+  /** Returns the exported lines that count successes and failures, or describe the JVM. */
   static String results(String exported) {
     return exported
         .lines()
-        .filter(line -> line.contains(", Return="))
+        .filter(line -> line.contains(", Return=")
+            || JVM_SAMPLES.keySet().stream().anyMatch(kind -> line.startsWith("[" + kind + "]")))
         .map(line -> line + "\n")
         .collect(Collectors.joining());
   }
@@ -87,7 +122,7 @@ final class YcsbText {
       Matcher parts = MEASUREMENT.matcher(line);
       if (parts.matches()) {
         kinds
-            .computeIfAbsent(parts.group(1), kind -> new LinkedHashMap<>())
+            .computeIfAbsent(plainKind(parts.group(1)), kind -> new LinkedHashMap<>())
             .put(parts.group(2), Double.valueOf(parts.group(3)));
       }
     }
@@ -100,7 +135,7 @@ final class YcsbText {
     StringBuilder failures = new StringBuilder();
     kinds.forEach((kind, values) -> {
       long count = values.getOrDefault("Operations", 0.0).longValue();
-      if (count > 0 && !kind.equals("CLEANUP")) {
+      if (count > 0 && isLatency(kind)) {
         table.append(row(
             kind.toLowerCase(Locale.ROOT),
             Long.toString(count),
@@ -121,12 +156,26 @@ final class YcsbText {
     });
     return table
         .append(failures)
+        .append(jvmSamples(kinds))
         .append(String.format(
             Locale.ROOT,
             "%.0f operations per second for %.1f s%n",
             overall.getOrDefault("Throughput(ops/sec)", 0.0),
             overall.getOrDefault("RunTime(ms)", 0.0) / 1000))
         .toString();
+  }
+
+  private static String jvmSamples(Map<String, Map<String, Double>> kinds) {
+    return kinds.entrySet().stream()
+        .filter(kind -> JVM_SAMPLES.containsKey(kind.getKey()))
+        .map(kind -> String.format(
+            Locale.ROOT,
+            "client's %s: mean %.0f, max %.0f%n",
+            JVM_SAMPLES.get(kind.getKey()),
+            kind.getValue().getOrDefault("AverageLatency(us)", Double.NaN),
+            kind.getValue().getOrDefault("MaxLatency(us)", Double.NaN)))
+        .sorted()
+        .collect(Collectors.joining());
   }
 
   /** Returns the titles of the columns of latencies, by YCSB's names. */

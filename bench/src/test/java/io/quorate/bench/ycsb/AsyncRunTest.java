@@ -15,8 +15,9 @@ class AsyncRunTest {
       throws InterruptedException {
     Phase phase = new Phase(Phase.Kind.RUN, YcsbSettingsTest.parse("--operations=" + count), 0);
     Timeline timeline = new Timeline(0, /* withParts= */ false);
-    String results = new AsyncRun(phase, timeline, line -> {}).run(operations, rate, maxInFlight);
-    return timeline.export(List.of(50.0)) + results;
+    new AsyncRun(phase, timeline, new RunControl(phase, timeline, false), line -> {})
+        .run(operations, rate, maxInFlight);
+    return timeline.export(List.of(50.0)) + timeline.results();
   }
 
   @Test

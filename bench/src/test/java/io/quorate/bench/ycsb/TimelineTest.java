@@ -92,4 +92,21 @@ class TimelineTest {
             "M200.0 0.0h0\nL400.0 160.0h0\nL600.0 80.0h0",
             "M200.0 0.0h0\nM600.0 80.0h0");
   }
+
+  @Test
+  void aLongIntervalThatBeginsInTheWarmUpIsOmitted() {
+    Histogram slow = new Histogram(3);
+    slow.recordValue(900_000);
+    timeline.add("READ", 0, 5, slow);
+    add("READ", 5, 1000, 10);
+    assertThat(timeline.export(List.of())).contains("MaxLatency(us), 1000\n");
+  }
+
+  @Test
+  void resultsCountTheFailuresOfTheWarmUp() {
+    add("READ-NOT_FOUND", 0, 1, 2);
+    add(Timeline.READ_MODIFY_WRITE, 1, 1, 3);
+    assertThat(timeline.results().lines())
+        .containsExactly("[READ-MODIFY-WRITE], Return=OK, 3", "[READ], Return=ERROR, 2");
+  }
 }

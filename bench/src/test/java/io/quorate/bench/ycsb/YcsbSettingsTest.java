@@ -98,6 +98,8 @@ class YcsbSettingsTest {
       writeallfields=yes               | line 7: writeallfields must be one of true, false
       insertorder=random               | line 7: insertorder must be one of hashed, ordered
       recordcuont=5                    | line 7: 'recordcuont' is not a property
+      ReadProportion=1                 | did you mean 'readproportion'?
+      quorate.address=x                | 'quorate.address' is not a property
       workload=my.Workload             | line 7: 'workload' must be site.ycsb.workloads.Core
       fieldlengthdistribution=uniform  | must be constant with dataintegrity=true
       insertstart=1000                 | must not exceed recordcount
@@ -123,5 +125,13 @@ class YcsbSettingsTest {
     YcsbSettings settings = parse("-db", "x.Y", "-p", "db.passwd=s", "-p", "quorate.user=a:s");
     assertThat(settings.ofBindings()).containsOnlyKeys("db.passwd", "quorate.user");
     assertThat(settings.publishable()).doesNotContainKeys("db.passwd", "quorate.user");
+  }
+
+  @Test
+  void filesOfOtherBindingsAndVersionsAreAccepted() throws IOException {
+    String others = "workload=core\nmaxscanrate=0\nmongodb.url=mongodb://localhost/ycsb?w=1\n";
+    YcsbSettings settings = parse("-P", file((FILE + others).getBytes(UTF_8)));
+    assertThat(settings.unknown()).map(Setting::name).containsExactly("maxscanrate", "mongodb.url");
+    assertThat(settings.find("workload")).contains(YcsbProperties.CORE_WORKLOAD);
   }
 }

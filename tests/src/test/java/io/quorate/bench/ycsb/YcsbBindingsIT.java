@@ -4,6 +4,7 @@ import static io.quorate.bench.ycsb.YcsbRunIT.MIXED;
 import static io.quorate.bench.ycsb.YcsbRunIT.QUICK_JVM;
 import static io.quorate.bench.ycsb.YcsbRunIT.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.auth.ClusterKey;
@@ -16,13 +17,17 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import site.ycsb.BasicDB;
 import site.ycsb.ByteIterator;
 import site.ycsb.Status;
@@ -30,6 +35,10 @@ import site.ycsb.Status;
 /** Runs YCSB by etcd's API, by other bindings, and from YCSB's own command line. */
 @Timeout(300)
 class YcsbBindingsIT {
+  private static final String BASIC_RUN =
+      "bench ycsb run -db site.ycsb.BasicDB -p basicdb.verbose=false --workload c -threads 1 "
+          + QUICK_JVM;
+
   @TempDir
   private Path directory;
 
@@ -74,7 +83,7 @@ class YcsbBindingsIT {
     link("bench/target/lib", "{core-0,htrace,jackson}*.jar", ycsb.resolve("lib"));
     link("cli/target/lib", "*.jar", quorate.resolve("lib"));
     link("cli/target", "quorate-cli-*[0-9].jar", quorate.resolve("lib"));
-    link("bench/target", "quorate-bench-*[0-9].jar", quorate.resolve("lib/tools"));
+    link("bench/target/binding", "*.jar", quorate.resolve("lib"));
     link("cli/target/lib", "HdrHistogram*.jar", ycsb.resolve("lib"));
     Matcher command = Pattern.compile("(?s)```sh\n(java -cp .*?)```")
         .matcher(Files.readString(Path.of("..", "docs", "ycsb.md")));
@@ -124,6 +133,46 @@ class YcsbBindingsIT {
                 + " --workload e --records 1000 --operations 0 --warmup 1 --seconds 4 -threads 2",
             QUICK_JVM))
         .containsPattern("\nscan +[1-9]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hdrhistogram", "histogram", "timeseries", "raw"})
+  void everyMeasurementTypeGivesAPage(String type) {
+    Path page = directory.resolve("page.html");
+    String output = quorate(
+        0,
+        BASIC_RUN + " --operations 50 -p measurement.trackjvm=true -p measurementtype=" + type,
+        "--html",
+        page);
+    assertThat(ResultPage.read(page).get(0).table())
+        .containsPattern("\nread +50 +\\d")
+        .contains("client's heap in MB")
+        .doesNotContain("used_mem", "NaN", "bucket");
+    assertThat(output.lines().filter(line -> line.matches("RawREAD,\\d+,\\d+")))
+        .hasSize(type.equals("raw") ? 50 : 0);
+  }
+
+  @Test
+  void aStoppedRunLeavesItsTableAndPage() throws Exception {
+    Path page = directory.resolve("page.html");
+    Path output = directory.resolve("output");
+    String command = "../quorate " + BASIC_RUN + " --operations 0 --seconds 200 --rate 20 --html";
+    Process run = new ProcessBuilder(
+            Stream.concat(Stream.of(command.split(" ")), Stream.of(page.toString()))
+                .toList())
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile())
+        .start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> Files.readString(output).contains(" per second"));
+    } finally {
+      run.destroy();
+    }
+    assertThat(run.waitFor()).isNotZero();
+    assertThat(output).content().containsPattern("\nread +[1-9]");
+    assertThat(ResultPage.read(page).get(0).table()).containsPattern("\nread +[1-9]");
   }
 
   @Test
