@@ -16,6 +16,8 @@ import io.quorate.bench.namespace.NamespacesCommand;
 import io.quorate.bench.network.NetworkCommand;
 import io.quorate.bench.overload.LightClientCommand;
 import io.quorate.bench.overload.OverloadCommand;
+import io.quorate.bench.servers.ColdCommand;
+import io.quorate.bench.servers.GrowthCommand;
 import io.quorate.bench.watch.CatchUpCommand;
 import io.quorate.bench.watch.ExpiryCommand;
 import io.quorate.bench.watch.FanOutCommand;
@@ -37,6 +39,8 @@ import picocli.CommandLine.Command;
       LoadCommand.class,
       ControlPlaneCommand.class,
       DuetCommand.class,
+      GrowthCommand.class,
+      ColdCommand.class,
       NetworkCommand.class,
       TxnLoadCommand.class,
       FanOutCommand.class,

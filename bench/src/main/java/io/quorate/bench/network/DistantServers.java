@@ -1,36 +1,30 @@
 package io.quorate.bench.network;
 
+import static io.quorate.bench.servers.ServerProcesses.name;
+
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.quorate.bench.servers.ServerProcesses;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.soak.etcd.EtcdCalls;
 import io.quorate.soak.network.FaultyNetwork;
 import io.quorate.soak.network.Link;
-import io.quorate.soak.time.Waits;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntUnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Three processes of etcd or Quorate, numbered from 0, whose links pass a simulated network.
  * Clients reach each directly. Blocks.
  */
 final class DistantServers implements AutoCloseable {
-  static final int COUNT = 3;
-  private static final Duration WAIT_MAX = Duration.ofMinutes(3);
-  private static final Duration POLL = Duration.ofMillis(250);
+  static final int COUNT = ServerProcesses.INITIAL;
+
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   /**
@@ -45,62 +39,39 @@ final class DistantServers implements AutoCloseable {
   private final ChannelFactory factory =
       new ChannelFactory(TransportConfig.defaults().withKeepAlive(Duration.ZERO), "bench-network");
 
-  private final List<Process> processes = new CopyOnWriteArrayList<>();
+  private final ServerProcesses processes;
   private final List<ManagedChannel> channels;
-  private final Path directory;
-  private final int basePort;
 
   DistantServers(Path directory, int basePort) {
-    this.directory = directory;
-    this.basePort = basePort;
-    // A signal ends this process without closing anything.
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> processes.forEach(Process::destroyForcibly)));
+    this.processes = new ServerProcesses(directory, basePort);
     this.channels = IntStream.range(0, COUNT)
         .mapToObj(server -> factory.open(Endpoint.parse(address(server))).channel())
         .toList();
     IntStream.range(0, COUNT)
-        .forEach(server ->
-            network.listen(name(server), List.of(peerPort(server) - 1, peerPort(server))));
+        .forEach(server -> network.listen(
+            name(server), List.of(processes.peerPort(server) - 1, processes.peerPort(server))));
   }
 
   void startEtcd(String program) throws IOException {
     List<Integer> forwarded = IntStream.range(0, COUNT)
-        .mapToObj(server -> network.forward(PEERS, peerPort(server)).getPort())
+        .mapToObj(server -> network.forward(PEERS, processes.peerPort(server)).getPort())
         .toList();
     for (int server = 0; server < COUNT; server++) {
-      processes.add(
-          member(List.of(program, "--pre-vote"), server, forwarded::get).start());
+      processes.start(
+          server, processes.command(List.of(program, "--pre-vote"), server, forwarded::get));
     }
     awaitServing();
   }
 
   void startQuorate(String launcher, List<String> options) throws IOException {
     for (int server = 0; server < COUNT; server++) {
-      ProcessBuilder builder = member(List.of(launcher, "server", "run"), server, this::peerPort);
+      ProcessBuilder builder =
+          processes.command(List.of(launcher, "server", "run"), server, processes::peerPort);
       builder.command().addAll(options);
       builder.environment().put("JDK_JAVA_OPTIONS", network.javaOptionsOf(name(server)));
-      processes.add(builder.start());
+      processes.start(server, builder);
     }
     awaitServing();
-  }
-
-  private ProcessBuilder member(List<String> program, int server, IntUnaryOperator advertisedPort) {
-    List<String> command = new ArrayList<>(program);
-    command.addAll(List.of(
-        "--name=" + name(server),
-        "--data-dir=" + directory.resolve(name(server)),
-        "--listen-client-urls=http://" + address(server),
-        "--advertise-client-urls=http://" + address(server),
-        "--listen-peer-urls=" + url(peerPort(server)),
-        "--initial-advertise-peer-urls=" + url(advertisedPort.applyAsInt(server)),
-        "--initial-cluster="
-            + IntStream.range(0, COUNT)
-                .mapToObj(each -> name(each) + "=" + url(advertisedPort.applyAsInt(each)))
-                .collect(Collectors.joining(","))));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(directory.resolve(name(server) + ".log").toFile());
   }
 
   private void awaitServing() {
@@ -117,26 +88,7 @@ final class DistantServers implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(Process::isAlive)) {
-        throw new IllegalStateException(
-            "a server has stopped, or the time is over, before " + what + lastLogLines());
-      }
-      Waits.pause(POLL);
-    }
-  }
-
-  private String lastLogLines() {
-    StringBuilder text = new StringBuilder();
-    for (int server = 0; server < processes.size(); server++) {
-      try (Stream<String> log = Files.lines(directory.resolve(name(server) + ".log"))) {
-        text.append('\n').append(log.reduce("", (before, line) -> line));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return text.toString();
+    processes.await(what, condition);
   }
 
   /** Sets all links between the servers. */
@@ -155,26 +107,13 @@ final class DistantServers implements AutoCloseable {
   }
 
   String address(int server) {
-    return "127.0.0.1:" + (peerPort(server) - 1);
-  }
-
-  private int peerPort(int server) {
-    return basePort + 2 * server + 1;
-  }
-
-  private static String name(int server) {
-    return "m" + server;
-  }
-
-  private static String url(int port) {
-    return "http://127.0.0.1:" + port;
+    return processes.address(server);
   }
 
   @Override
   public void close() {
     factory.close();
-    processes.forEach(Process::destroyForcibly);
-    processes.forEach(process -> process.onExit().join());
+    processes.close();
     network.close();
   }
 }

@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * Any server of etcd's API, through gRPC. Like etcd's own client, it has one connection per address
  * and uses them in turns. Reads are linearizable, and no request is repeated. Thread-safe.
  */
-final class EtcdStore implements AsyncStore {
+public final class EtcdStore implements AsyncStore {
   private final List<EtcdClient> clients = new ArrayList<>();
   private final List<Channel> channels = new ArrayList<>();
   private final AtomicInteger nextIndex = new AtomicInteger();
   private final Duration timeout;
 
   /** Connects, and logs in if the options name a user. */
-  EtcdStore(String addresses, ConnectionOptions options) {
+  public EtcdStore(String addresses, ConnectionOptions options) {
     if (!options.namespace().isEmpty()) {
       throw new IllegalArgumentException("etcd's API selects a namespace by its port or by --user"
           + " NAMESPACE/NAME: remove --namespace and QUORATE_NAMESPACE");

@@ -1,14 +1,16 @@
 package io.quorate.bench.ycsb;
 
-import static io.quorate.bench.ycsb.Chart.escape;
+import static io.quorate.bench.chart.Chart.color;
+import static io.quorate.bench.chart.Chart.escape;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.bench.ycsb.Chart.Line;
-import io.quorate.bench.ycsb.Chart.Mark;
+import io.quorate.bench.chart.Chart;
+import io.quorate.bench.chart.Chart.Line;
+import io.quorate.bench.chart.Chart.Mark;
+import io.quorate.bench.chart.Sample;
 import io.quorate.bench.ycsb.Timeline.Point;
-import io.quorate.bench.ycsb.Timeline.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +27,7 @@ import java.util.stream.Collectors;
  * can be combined later. Used once.
  */
 final class ResultPage {
-  private static final List<String> COLORS =
-      List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#7f3c8d", "#777");
+
   private static final List<String> DASHES = List.of("none", "7 5", "1 4", "7 4 1 4");
   private static final String DATA = "<script type=\"application/json\" id=\"runs\">";
   private static final ObjectMapper JSON =
@@ -41,11 +42,8 @@ final class ResultPage {
       h1 { font-size: 22px } h2 { font-size: 16px; margin-bottom: 4px } pre { overflow-x: auto }
       span { display: inline-block; font-size: 13px; margin-right: 1em }
       th, td { padding: 1px 2em 1px 0; text-align: left } .differs { font-weight: bold }
-      text { fill: #555; font-size: 12px } line { stroke: #ddd } rect { fill: #f2f2f2 }
-      path { fill: none; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
-      .mark { stroke-width: 1; stroke-dasharray: 3 }
-      </style>
-      """;
+      %s</style>
+      """.formatted(Chart.STYLE);
 
   private final StringBuilder page = new StringBuilder(HEAD);
   private final List<RunResult> runs;
@@ -203,9 +201,5 @@ final class ResultPage {
     return runs.stream().filter(other -> other.name().equals(name)).count() > 1
         ? name + " (" + (run + 1) + ")"
         : name;
-  }
-
-  private static String color(int index) {
-    return COLORS.get(index % COLORS.size());
   }
 }

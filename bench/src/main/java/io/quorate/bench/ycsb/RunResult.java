@@ -1,7 +1,7 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.bench.chart.Sample;
 import io.quorate.bench.ycsb.Timeline.Point;
-import io.quorate.bench.ycsb.Timeline.Sample;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.bench.chart.Sample;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,9 +37,6 @@ final class Timeline {
    * operation has ended in it.
    */
   record Point(double second, double rate, double medianMillis, double p99Millis) {}
-
-  /** A value at a time. */
-  record Sample(double second, double value) {}
 
   private final boolean withParts;
   private final Map<String, List<Point>> points = new TreeMap<>();

@@ -3,7 +3,7 @@ package io.quorate.bench.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.quorate.bench.ycsb.Timeline.Sample;
+import io.quorate.bench.chart.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.quorate.bench.ycsb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bench.chart.Sample;
 import io.quorate.cli.Quorate;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.client.KeyValue;
@@ -162,7 +163,7 @@ class YcsbRunIT {
     quorate(0, "bench chart --html", both, page, page);
     assertThat(ResultPage.read(both)).hasSize(2).allSatisfy(result -> {
       assertThat(result.rate()).anyMatch(sample -> sample.value() > 0);
-      assertThat(result.stores()).containsExactly(new Timeline.Sample(0, 1));
+      assertThat(result.stores()).containsExactly(new Sample(0, 1));
       assertThat(result.settings())
           .containsAllEntriesOf(Map.of("target", "200", "client", "Quorate's SDK, YCSB's threads"));
     });

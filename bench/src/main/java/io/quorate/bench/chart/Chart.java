@@ -1,7 +1,6 @@
-package io.quorate.bench.ycsb;
+package io.quorate.bench.chart;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.quorate.bench.ycsb.Timeline.Sample;
 import java.text.NumberFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,16 @@ import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /** Draws lines over time as SVG, with a legend. Used once. */
-final class Chart {
+public final class Chart {
+  /** The style sheet of a page with charts. */
+  public static final String STYLE = """
+      text { fill: #555; font-size: 12px } line { stroke: #ddd } rect { fill: #f2f2f2 }
+      path { fill: none; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
+      .mark { stroke-width: 1; stroke-dasharray: 3 }
+      """;
+
+  private static final List<String> COLORS =
+      List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#7f3c8d", "#777");
   private static final int WIDTH = 800;
   private static final int HEIGHT = 160;
   private static final int GRID_LINES = 5;
@@ -20,23 +28,65 @@ final class Chart {
    *
    * @param dashes SVG's pattern of dashes
    */
-  record Line(String name, String color, String dashes, List<Sample> samples) {}
+  public record Line(String name, String color, String dashes, List<Sample> samples) {}
 
   /** A vertical line with a text. */
-  record Mark(double second, String text, String color) {}
+  public record Mark(double second, String text, String color) {}
+
+  /** One chart of a picture. */
+  public record Panel(String title, List<Line> lines) {}
 
   private final StringBuilder svg = new StringBuilder();
   private final double right;
   private final long warmupSeconds;
 
   /** @param seconds the time at the right edge */
-  Chart(double seconds, long warmupSeconds) {
+  public Chart(double seconds, long warmupSeconds) {
     this.right = Math.max(1, seconds);
     this.warmupSeconds = warmupSeconds;
   }
 
-  /** @param leastStep the least distance of grid lines */
-  String draw(String title, List<Line> lines, List<Mark> marks, double leastStep) {
+  /**
+   * Returns a chart as HTML.
+   *
+   * @param leastStep the least distance of grid lines
+   */
+  public String draw(String title, List<Line> lines, List<Mark> marks, double leastStep) {
+    append("<h2>%s</h2>", title);
+    lines.forEach(this::legend);
+    append(
+        "<svg role=\"img\" aria-label=\"%s\" viewBox=\"-60 -15 %d %d\">",
+        title, WIDTH + 85, HEIGHT + 40);
+    plot(lines, marks, leastStep);
+    append("</svg>");
+    return svg.toString();
+  }
+
+  /** Returns an SVG file with the charts below each other. */
+  public String picture(List<Panel> panels, List<Mark> marks) {
+    int height = HEIGHT + 65;
+    append(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"-60 -35 %d %d\">",
+        WIDTH + 85, height * panels.size());
+    append("<style>svg { background: #fff; font-family: sans-serif } %s</style>", STYLE);
+    for (int i = 0; i < panels.size(); i++) {
+      Panel panel = panels.get(i);
+      append(
+          "<g transform=\"translate(0 %d)\"><text y=\"-14\" font-weight=\"bold\">%s",
+          i * height, escape(panel.title()));
+      panel
+          .lines()
+          .forEach(line ->
+              append("<tspan dx=\"16\" fill=\"%s\">%s</tspan>", line.color(), escape(line.name())));
+      append("</text>");
+      plot(panel.lines(), marks, 0);
+      append("</g>");
+    }
+    append("</svg>");
+    return svg.toString();
+  }
+
+  private void plot(List<Line> lines, List<Mark> marks, double leastStep) {
     double greatest = lines.stream()
         .flatMap(line -> line.samples().stream())
         .mapToDouble(Sample::value)
@@ -45,11 +95,7 @@ final class Chart {
         .orElse(1);
     double step = Math.max(leastStep, step(greatest));
     double top = step * Math.ceil(greatest / step);
-    append("<h2>%s</h2>", title);
-    lines.forEach(this::legend);
-    append(
-        "<svg role=\"img\" aria-label=\"%s\" viewBox=\"-60 -15 %d %d\">",
-        title, WIDTH + 85, HEIGHT + 40);
+
     axes(step, top);
     lines.forEach(line -> path(line, top));
     for (int i = 0; i < marks.size(); i++) {
@@ -62,8 +108,6 @@ final class Chart {
           HEIGHT - 6 - 14 * (i % MARK_ROWS),
           escape(mark.text()));
     }
-    append("</svg>");
-    return svg.toString();
   }
 
   private void legend(Line line) {
@@ -106,7 +150,7 @@ final class Chart {
   }
 
   /** Returns the samples of a value that stays until its next change, or until the end. */
-  static List<Sample> steps(List<Sample> changes, double end) {
+  public static List<Sample> steps(List<Sample> changes, double end) {
     List<Sample> steps = new ArrayList<>();
     for (int i = 0; i < changes.size(); i++) {
       Sample change = changes.get(i);
@@ -132,7 +176,11 @@ final class Chart {
     return NumberFormat.getInstance(Locale.ROOT).format(number);
   }
 
-  static String escape(String text) {
+  public static String color(int index) {
+    return COLORS.get(index % COLORS.size());
+  }
+
+  public static String escape(String text) {
     return text.replace("&", "&amp;").replace("<", "&lt;");
   }
 
