@@ -105,6 +105,8 @@
                 <phase>package</phase>
                 <goals><goal>jdeb</goal></goals>
                 <configuration>
+                  <!-- By default it silently skips a module whose packaging is pom. -->
+                  <skipPOMs>false</skipPOMs>
                   <name>quorate</name>
                   <deb>${project.build.directory}/quorate_[[version]]_all.deb</deb>
                   <controlDir>${project.basedir}/src/deb/control</controlDir>

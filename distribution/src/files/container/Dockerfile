@@ -1,8 +1,8 @@
 # Builds the image from the unpacked archive: docker build -t quorate -f container/Dockerfile .
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 # The updater of the Helm chart needs curl and jq.
 RUN apt-get update \
- && apt-get install -y --no-install-recommends openjdk-17-jre-headless curl jq \
+ && apt-get install -y --no-install-recommends openjdk-25-jre-headless curl jq \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 quorate \
  && useradd --uid 10001 --gid quorate --home-dir /var/lib/quorate --no-create-home quorate \
@@ -10,7 +10,7 @@ RUN apt-get update \
 COPY bin /opt/quorate/bin
 COPY lib /opt/quorate/lib
 COPY conf /opt/quorate/conf
-# Class data for a faster start, made by a cluster that runs for two seconds.
+# Classes and the compiler's profile for a faster start, recorded from a cluster under load.
 RUN ln -s /opt/quorate/bin/quorate /usr/bin/quorate && quorate --prepare
 USER 10001:10001
 WORKDIR /var/lib/quorate
