@@ -83,6 +83,8 @@
          With a variable number of threads, the compiler reads the free memory after each method. -->
     <short.lived.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads -XX:MetaspaceSize=160m -XX:+UseSerialGC</short.lived.jvm.options>
     <test.heap>1g</test.heap>
+    <!-- Of each test that has no @Timeout. Raise it for a run with more seeds or minutes. -->
+    <test.timeout>15m</test.timeout>
     <test.jvm.options>-Xms384m -Xmx${test.heap} ${short.lived.jvm.options}</test.jvm.options>
     <!-- Classes of simulations or cluster tests that run at the same time in one JVM. A class that inspects or changes the whole JVM
          needs JUnit's @Isolated. -->
@@ -318,7 +320,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
+            <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options} -Djunit.jupiter.execution.timeout.default=${test.timeout}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Script.java</include>
@@ -341,7 +343,7 @@
                 junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
               </configurationParameters>
             </properties>
-            <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
+            <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options} -Djunit.jupiter.execution.timeout.default=${test.timeout}</argLine>
           </configuration>
           <executions>
             <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
@@ -502,7 +504,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Reports which lines the tests run, in target/site/jacoco of each module. -->
+      <!-- Records which lines the tests run. build/coverage joins the reports of all modules. -->
       <id>coverage</id>
       <build>
         <plugins>

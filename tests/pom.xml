@@ -12,8 +12,10 @@
   <description>Tests of whole clusters, in one JVM and as processes, and checks of the whole repository.</description>
 
   <properties>
-    <!-- "mvn verify" runs these: growth, the SDK, YCSB and etcd's API. The profile cluster-tests runs all others. -->
+    <!-- "mvn verify" runs these: growth, the SDK, YCSB and etcd's API. The profile cluster-tests runs all others but the long ones. -->
     <smoke.tests>**/ElasticIT.java,**/SdkGuideIT.java,**/YcsbRunIT.java,**/EtcdApiIT.java</smoke.tests>
+    <!-- Soaks of several minutes, which build/release-check runs. -->
+    <long.tests>**/OperatorSoakIT.java,**/ProcessClusterIT.java,**/BoundsIT.java,**/StateMemoryIT.java</long.tests>
     <!-- Cluster tests wait more than they compute. -->
     <test.threads>3</test.threads>
     <test.heap>2g</test.heap>
@@ -99,7 +101,7 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-            <configuration><excludes><exclude>${smoke.tests}</exclude></excludes></configuration>
+            <configuration><excludes><exclude>${smoke.tests}</exclude><exclude>${long.tests}</exclude></excludes></configuration>
           </plugin>
           <plugin>
             <!-- The class data that the launcher creates for users. Without it, a restarted server can miss a test's deadline. -->

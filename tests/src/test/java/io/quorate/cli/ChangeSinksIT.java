@@ -10,6 +10,7 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.testing.StartsProcesses;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code changes} with a cluster of two regions, files and a real Kafka broker. */
+@StartsProcesses
 class ChangeSinksIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static EmbeddedCluster cluster;

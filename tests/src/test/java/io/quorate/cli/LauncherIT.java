@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.memory.MemoryBudget;
+import io.quorate.testing.StartsProcesses;
 import java.io.BufferedReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the real launcher with JVM options of the user. */
+@StartsProcesses
 class LauncherIT {
   private static final long MB = 1 << 20;
 

@@ -2,6 +2,7 @@ package io.quorate.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The unpacked archive, without a checkout around it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsProcesses
 class ArchiveIT {
   private UnpackedArchive archive;
 

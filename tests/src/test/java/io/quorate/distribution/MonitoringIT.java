@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the dashboards and alert rules of the archive with what its processes export. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsProcesses
 class MonitoringIT {
   /** A metric in an expression; functions, labels and keywords have other names. */
   private static final Pattern METRIC = Pattern.compile("\\b(quorate|jvm|process)_[a-z0-9_]+");

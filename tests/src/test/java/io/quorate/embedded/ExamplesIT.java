@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.junit.WithQuorate;
+import io.quorate.testing.StartsProcesses;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Builds the project in {@code examples} against the jars of this build, tests it and runs it. */
 @WithQuorate
 @Timeout(900)
+@StartsProcesses
 class ExamplesIT {
   @Test
   void theProjectPassesItsTestsAndRuns(EmbeddedCluster cluster, @TempDir Path directory)

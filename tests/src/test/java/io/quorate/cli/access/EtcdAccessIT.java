@@ -15,6 +15,7 @@ import io.quorate.proto.ListStoresRequest;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.testing.EtcdProcess;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * such as {@code 1-20,33}, and {@code quorate.access.launcher} takes the launcher of another build.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@StartsProcesses
 class EtcdAccessIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String LAUNCHER = System.getProperty(

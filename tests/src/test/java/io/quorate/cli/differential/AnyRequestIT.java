@@ -3,6 +3,7 @@ package io.quorate.cli.differential;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.cli.Launcher;
@@ -11,6 +12,7 @@ import io.quorate.concurrent.TokenBucket;
 import io.quorate.testing.EtcdProcess;
 import io.quorate.testing.FreeBase;
 import io.quorate.testing.RawHttp;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of calls per second, a pattern for the {@code methods}, and the {@code launcher} of another
  * build.
  */
-@Timeout(value = 1, unit = TimeUnit.DAYS)
+@StartsProcesses
 class AnyRequestIT {
   private static final String PROPERTY = "quorate.differential.";
   private static final int CALLS_OF_ROUND = 300;
@@ -54,7 +55,10 @@ class AnyRequestIT {
   @Test
   void getsTheSameResponseAsFromEtcd() throws Exception {
     Optional<Path> program = EtcdProcess.installed();
-    assumeTrue(program.isPresent(), "no etcd here: run build/etcd fetch");
+    assumeTrue(
+        program.filter(AnyRequestIT::isRecent).isPresent(),
+        "no etcd 3.5 or later: run build/etcd fetch");
+    boolean grpcOnly;
     int port = FreeBase.port();
     Process cluster = startCluster(port);
     try (EtcdProcess etcd = EtcdProcess.start(
@@ -64,13 +68,13 @@ class AnyRequestIT {
         "--bcrypt-cost=4",
         "--auth-token-ttl=86400",
         "--unsafe-no-fsync")) {
-      boolean basic = !isReference(program.get(), etcd);
+      grpcOnly = !hasNewGateway(etcd);
       await()
           .atMost(Duration.ofMinutes(3))
           .until(() -> !cluster.isAlive() || log().contains("; ready"));
       assertThat(cluster.isAlive()).as(log()).isTrue();
       try (ServerPair servers = new ServerPair(etcd.address(), "127.0.0.1:" + port)) {
-        run(servers, basic);
+        run(servers, grpcOnly);
       }
     } finally {
       cluster.destroyForcibly().onExit().join();
@@ -78,20 +82,21 @@ class AnyRequestIT {
     }
     assertThat(findings.values()).isEmpty();
     assertThat(callsByStatus).containsKeys("OK", "INVALID_ARGUMENT");
+    assumeFalse(
+        grpcOnly, "gRPC agrees, but JSON was not compared: this etcd has an older JSON gateway");
+  }
+
+  private static boolean isRecent(Path program) {
+    return !EtcdProcess.version(program).matches("(2|3\\.[0-4])\\..*");
   }
 
   /** Debian builds etcd 3.5 with the JSON gateway of 3.6, which accepts base64 without padding. */
-  private static boolean isReference(Path program, EtcdProcess etcd) throws IOException {
-    String version = EtcdProcess.version(program);
+  private static boolean hasNewGateway(EtcdProcess etcd) throws IOException {
+
     try (RawHttp unpadded =
         RawHttp.send(etcd.address(), "POST", "/v3/kv/range", Map.of(), "{\"key\":\"YQ\"}")) {
-      if (version.equals("3.5.30") && unpadded.status() == 200) {
-        return true;
-      }
+      return unpadded.status() == 200;
     }
-    System.err.println("etcd " + version + " is not the reference of build/etcd:"
-        + " only root's basic calls by gRPC are compared");
-    return false;
   }
 
   private Process startCluster(int port) throws IOException {
@@ -117,11 +122,11 @@ class AnyRequestIT {
     return new String(Files.readAllBytes(directory.resolve("cluster.log")), UTF_8);
   }
 
-  private void run(ServerPair servers, boolean basic) throws InterruptedException {
+  private void run(ServerPair servers, boolean grpcOnly) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong(PROPERTY + "seconds", 60));
     long seed = Long.getLong(PROPERTY + "seed", 1);
     do {
-      DrawnCalls calls = new DrawnCalls(seed, servers.reset(), basic);
+      DrawnCalls calls = new DrawnCalls(seed, servers.reset(), grpcOnly);
       for (int step = 0; step < CALLS_OF_ROUND && servers.canContinue() && !isOver(end); step++) {
         compare(servers, calls, seed, step);
         TimeUnit.NANOSECONDS.sleep(pace.reserve(1, System.nanoTime()));

@@ -59,16 +59,15 @@ final class DrawnCalls {
   private final History history;
   private final List<String> methods = new ArrayList<>();
 
-  /** Whether the calls are only those in which every version of etcd behaves alike. */
-  private final boolean basic;
+  /** Whether no call uses JSON. */
+  private final boolean grpcOnly;
 
-  DrawnCalls(long seed, History history, boolean basic) {
+  DrawnCalls(long seed, History history, boolean grpcOnly) {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.history = history;
-    this.basic = basic;
+    this.grpcOnly = grpcOnly;
     Methods.names().stream()
         .filter(name -> name.matches(System.getProperty("quorate.differential.methods", ".*")))
-        .filter(name -> !basic || name.matches("Range|Put|DeleteRange|Compact|Lease(Grant|Revoke)"))
         .forEach(name -> methods.addAll(Collections.nCopies(WEIGHTS.getOrDefault(name, 1), name)));
     // Each round also dwells on some methods, so that their rare cases meet.
     List<String> names = methods.stream().distinct().toList();
@@ -88,7 +87,7 @@ final class DrawnCalls {
 
   /** Returns a page of health with its query; mostly none. */
   List<String> pages() {
-    if (basic || !oneIn(40)) {
+    if (!oneIn(40)) {
       return List.of();
     }
     List<String> checks = List.of(
@@ -104,13 +103,11 @@ final class DrawnCalls {
     if (requests.get(0) instanceof WatchRequest watch && !watch.hasCreateRequest()) {
       requests.add(0, Call.of("Watch", "create_request {key: 'a' watch_id: 1}").request());
     }
-    if (basic) {
-      return Call.of(method, "").withRequests(empty -> requests.get(0));
-    }
+
     Transport transport = Transport.GRPC;
     String path = "";
     Spelling spelling = new Spelling(0, Oddity.NONE);
-    if (!Methods.paths(method).isEmpty() && !oneIn(3)) {
+    if (!grpcOnly && !Methods.paths(method).isEmpty() && !oneIn(3)) {
       transport =
           oneIn(Methods.returnsStream(method) ? 2 : 30) ? Transport.WEB_SOCKET : Transport.HTTP;
       path = (oneIn(20) ? "/v3beta/" : "/v3/") + oneOf(Methods.paths(method));

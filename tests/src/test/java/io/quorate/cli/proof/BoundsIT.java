@@ -1,5 +1,6 @@
 package io.quorate.cli.proof;
 
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * memory in MiB.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@StartsProcesses
 class BoundsIT {
   private static BoundsCluster cluster;
 

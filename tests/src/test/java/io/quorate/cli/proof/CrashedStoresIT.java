@@ -13,6 +13,7 @@ import io.quorate.memory.MemoryBudget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts stores that release 9bba3394 left in a loop of crashes, with the memory that it had.
  * {@code build/golden-crashes} has recorded their directories.
  */
+@StartsProcesses
 class CrashedStoresIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -1,12 +1,14 @@
 package io.quorate.cli.proof;
 
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the pages of the manual that lead through a task, with other ports. */
+@StartsProcesses
 class ManualPagesIT {
   private final int port = FreeBase.port();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Quorate;
 import io.quorate.soak.member.Machines;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One round of {@code quorate soak --servers --operator}, on real processes. */
+@StartsProcesses
 class OperatorSoakIT {
   @TempDir
   private Path directory;

@@ -8,6 +8,7 @@ import io.quorate.soak.fault.Fault;
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.local.LocalClusterHost;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills and pauses the leader of three placement drivers, which run as real processes, under load.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsProcesses
 class PdFailoverIT {
   private static final LoadKeys KEYS = new LoadKeys(4, 8);
   private static final SoakLoop.Pace PACE =

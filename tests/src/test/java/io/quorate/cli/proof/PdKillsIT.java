@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills placement drivers between the steps of {@code pd add} and {@code pd remove}, and starts the
  * first without its disk.
  */
+@StartsProcesses
 class PdKillsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

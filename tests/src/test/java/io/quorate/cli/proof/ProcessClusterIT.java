@@ -8,6 +8,7 @@ import io.quorate.soak.fault.Fault;
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.local.LocalClusterHost;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * share one cluster, in which each kind of load has regions of its own.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsProcesses
 class ProcessClusterIT {
   private static final LoadKeys KEYS = new LoadKeys(4, 8);
   private static final Duration SERVES_AGAIN = Duration.ofSeconds(60);

@@ -14,6 +14,7 @@ import io.quorate.client.txn.TransactionLimits;
 import io.quorate.model.Bytes;
 import io.quorate.soak.local.LocalClusterHost;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@StartsProcesses
 class RecoveryIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

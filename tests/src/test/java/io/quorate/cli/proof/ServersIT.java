@@ -20,6 +20,7 @@ import io.quorate.proto.DescribeServerRequest;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.ServerDiscoveryGrpc;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real processes of {@code quorate server run}, started from etcd's settings. Clients and peers
  * have different authorities.
  */
+@StartsProcesses
 class ServersIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Pattern LEADS = Pattern.compile("quorate_pd_leading(\\{.*})? 1(\\.0)?");

@@ -9,6 +9,7 @@ import io.quorate.cli.proof.MeasuredServer.Use;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.memory.MemoryBudget.Role;
+import io.quorate.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dstate=REGEX} selects rows by name instead of those of every build.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@StartsProcesses
 class StateMemoryIT {
   /** What a row may leave in the heap: loaded classes, Raft's recent entries, pooled objects. */
   private static final long HEAP_TOLERANCE = 2 << 20;

@@ -45,6 +45,7 @@ import io.quorate.proto.health.HealthGrpc;
 import io.quorate.testing.FreeBase;
 import io.quorate.testing.ReceivedResponses;
 import io.quorate.testing.SilentProxy;
+import io.quorate.testing.StartsProcesses;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.SocketException;
@@ -77,6 +78,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the stores and PD trust each other.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsProcesses
 class TlsIT {
   private static final String SUITE = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

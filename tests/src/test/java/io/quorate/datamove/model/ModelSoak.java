@@ -6,6 +6,7 @@ import io.quorate.file.Directories;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * name. While rare paths are missing after a third of the time, it takes only seeds that lead to
  * one.
  */
+@Timeout(value = 1, unit = TimeUnit.DAYS)
 class ModelSoak {
   @TempDir
   Path directory;
