@@ -162,6 +162,9 @@ public final class Protocol {
   /** Feature level from which a store gives each client of a gateway a share of its own. */
   public static final int NAMED_FLOWS = 12;
 
+  /** Feature level from which all stores read descending ranges by reverse iteration, in pages. */
+  public static final int REVERSE_READS = 13;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

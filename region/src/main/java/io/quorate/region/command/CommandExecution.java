@@ -236,6 +236,13 @@ public final class CommandExecution {
   RangeResult read(RangeQuery query) {
     long revision = query.revision() == 0 ? VersionSource.NEWEST : query.revision();
     long allowed = MAX_ANSWER_BYTES - responseBytes;
+    // Replicas of earlier builds sort, and refuse the command if their candidates are too large.
+    if (before.ruleVersion() < LogCommands.REVERSE_READ_RULES
+        && Read.endsEarlyInReverse(query)
+        && RangeSize.peakOfSort(state, query, revision, allowed) > allowed) {
+      count(MAX_ANSWER_BYTES + 1);
+      return RangeResult.EMPTY;
+    }
     long retainable = Math.max(0, Math.min(allowed, before.resultBudget() - resultBytes));
     Optional<RangeResult> result = MvccReader.range(
         state, query.withPageBytes(0), revision, new MvccReader.Bounds(retainable, false));

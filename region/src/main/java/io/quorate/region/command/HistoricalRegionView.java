@@ -70,6 +70,11 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   }
 
   @Override
+  public int ruleVersion() {
+    return now.ruleVersion();
+  }
+
+  @Override
   public LeaseView leases() {
     return ADMITTING;
   }
@@ -87,5 +92,10 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   @Override
   public KeyWalk walk(KeyRange range, long asOf, boolean values) {
     return now.walk(range, Math.min(asOf, revision - 1), values);
+  }
+
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long asOf, boolean values) {
+    return now.walkReverse(range, Math.min(asOf, revision - 1), values);
   }
 }

@@ -52,7 +52,15 @@ final class KeptValues implements VersionSource {
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    KeyWalk scan = during.walk(range, revision, values);
+    return withValues(during.walk(range, revision, values), values);
+  }
+
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    return withValues(during.walkReverse(range, revision, values), values);
+  }
+
+  private KeyWalk withValues(KeyWalk scan, boolean values) {
     if (!values || omitted.isEmpty()) {
       return scan;
     }

@@ -13,6 +13,13 @@ import java.util.List;
  */
 public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand> commands)
     implements RegionEntry {
+  /**
+   * Rule version of entries with a limited read in descending key order, from feature level
+   * {@link Protocol#REVERSE_READS}. Only the keys that it returns count against the size of the
+   * response.
+   */
+  public static final int REVERSE_READ_RULES = 4;
+
   /** Rule version of entries with a command of feature level {@link Protocol#KEY_OPERATIONS}. */
   public static final int KEY_OPERATION_RULES = 3;
 
@@ -26,6 +33,19 @@ public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand
     commands = List.copyOf(commands);
   }
 
+  /** Creates the entry that a leader proposes in a cluster with the given feature level. */
+  public static LogCommands of(RegionEpoch epoch, List<LoggedCommand> commands, long featureLevel) {
+    if (featureLevel >= Protocol.REVERSE_READS) {
+      for (LoggedCommand logged : commands) {
+        if (logged.command() instanceof Txn txn && txn.hasLimitedReverseRead()) {
+          return new LogCommands(REVERSE_READ_RULES, epoch, commands);
+        }
+      }
+    }
+    return of(epoch, commands);
+  }
+
+  /** Creates an entry with the lowest rule version that its commands need. */
   public static LogCommands of(RegionEpoch epoch, List<LoggedCommand> commands) {
     for (LoggedCommand logged : commands) {
       if (logged.command().featureLevel() >= Protocol.KEY_OPERATIONS) {

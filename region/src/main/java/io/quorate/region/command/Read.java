@@ -81,4 +81,13 @@ public record Read(RangeQuery query) implements Operation {
   public Result run(CommandExecution commandExecution) {
     return new Result.Found(commandExecution.read(query));
   }
+
+  /** Returns whether a reverse scan may skip keys that a sort of the range would hold in memory. */
+  static boolean endsEarlyInReverse(RangeQuery query) {
+    return query.isReverse()
+        && query.limit() > 0
+        && !query.countOnly()
+        && !query.range().isEmpty()
+        && !query.range().isSingle();
+  }
 }

@@ -72,6 +72,11 @@ public interface RegionView extends VersionSource {
     return Long.MAX_VALUE;
   }
 
+  /** Returns the rule version of the entry that is being applied; outside of apply, the newest. */
+  default int ruleVersion() {
+    return LogCommands.REVERSE_READ_RULES;
+  }
+
   /** Returns the access to earlier attempts of writes. */
   default DedupeView past() {
     return DedupeView.NONE;

@@ -93,6 +93,21 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     return level;
   }
 
+  /** Returns whether a read in any branch {@linkplain Read#endsEarlyInReverse ends early}. */
+  boolean hasLimitedReverseRead() {
+    return hasLimitedReverseRead(success) || hasLimitedReverseRead(failure);
+  }
+
+  private static boolean hasLimitedReverseRead(List<Operation> operations) {
+    for (Operation operation : operations) {
+      if ((operation instanceof Read read && Read.endsEarlyInReverse(read.query()))
+          || (operation instanceof Txn txn && txn.hasLimitedReverseRead())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns whether no branch can write. */
   public boolean isReadOnly() {
     return readsOnly(success) && readsOnly(failure);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collects one page in key order. Counts the keys of the range unless the query skips the count.
- * Not thread-safe.
+ * Collects one page in the key order of its scan. Counts the keys of the range unless the query
+ * skips the count. Not thread-safe.
  */
 final class KeyOrderCollector implements RangeCollector {
   private final RangeQuery query;
@@ -22,8 +22,9 @@ final class KeyOrderCollector implements RangeCollector {
   KeyOrderCollector(RangeQuery query, MvccReader.Bounds bounds) {
     this.query = query;
     this.bounds = bounds;
-    this.page =
-        query.pageBytes() > 0 ? Math.min(query.pageBytes(), bounds.bytes()) : bounds.bytes();
+    this.page = query.pageBytes() > 0 && bounds.cut()
+        ? Math.min(query.pageBytes(), bounds.bytes())
+        : bounds.bytes();
     this.limit = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
   }
 

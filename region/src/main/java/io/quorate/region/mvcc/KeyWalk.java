@@ -3,8 +3,8 @@ package io.quorate.region.mvcc;
 import io.quorate.model.Bytes;
 
 /**
- * Iterates over keys in ascending order, each with its newest version at or below a revision. Not
- * thread-safe. Must be closed.
+ * Iterates over keys in ascending or descending order, each with its newest version at or below a
+ * revision. Not thread-safe. Must be closed.
  */
 public interface KeyWalk extends AutoCloseable {
   /**

@@ -24,8 +24,8 @@ public final class MvccReader {
    * Reads a range at a revision.
    *
    * @param revision revision to read at; replaces the revision of the query
-   * @return empty if the result exceeds the bounds and must not be truncated; sorted results are
-   *     never truncated
+   * @return empty if the result exceeds the bounds and must not be truncated; results sorted by
+   *     another field than the key are never truncated
    */
   public static Optional<RangeResult> range(
       VersionSource source, RangeQuery query, long revision, Bounds bounds) {

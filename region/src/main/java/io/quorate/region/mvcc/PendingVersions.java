@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -61,7 +62,12 @@ public final class PendingVersions implements VersionSource {
 
   /** Scans the range of a bulk deletion in the state that it found, without values. */
   public KeyWalk scanBefore(int deletion) {
-    return walk(deletions.get(deletion).range(), NEWEST, /* values= */ false, deletion);
+    return walk(
+        deletions.get(deletion).range(),
+        NEWEST,
+        /* values= */ false,
+        deletion,
+        /* reverse= */ false);
   }
 
   /** Returns the newest version of the key if one was added after a bulk deletion. */
@@ -154,11 +160,16 @@ public final class PendingVersions implements VersionSource {
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return walk(range, revision, values, deletions.size());
+    return walk(range, revision, values, deletions.size(), /* reverse= */ false);
   }
 
-  private KeyWalk walk(KeyRange range, long revision, boolean values, int upTo) {
-    KeyWalk merged = merge(range, revision, values, upTo);
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    return walk(range, revision, values, deletions.size(), /* reverse= */ true);
+  }
+
+  private KeyWalk walk(KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
+    KeyWalk merged = merge(range, revision, values, upTo, reverse);
     if (upTo == 0) {
       return merged;
     }
@@ -167,12 +178,10 @@ public final class PendingVersions implements VersionSource {
         merged, key -> tombstone(key, visible(byKey.get(key), revision, upTo), numbers));
   }
 
-  private KeyWalk merge(KeyRange range, long revision, boolean values, int upTo) {
-    if (range.isEmpty()) {
-      return base.walk(range, revision, values);
-    }
-    KeyWalk below = base.walk(range, revision, values);
-    if (byKey.isEmpty()) {
+  private KeyWalk merge(KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
+    KeyWalk below =
+        reverse ? base.walkReverse(range, revision, values) : base.walk(range, revision, values);
+    if (range.isEmpty() || byKey.isEmpty()) {
       return below;
     }
     TreeMap<Bytes, Pending> sorted = inOrder;
@@ -183,9 +192,7 @@ public final class PendingVersions implements VersionSource {
     NavigableMap<Bytes, Pending> inside = range.isUnbounded()
         ? sorted.tailMap(range.start(), true)
         : sorted.subMap(range.start(), true, range.end(), false);
-    return inside.isEmpty()
-        ? below
-        : new Merge(inside.entrySet().iterator(), below, revision, values, upTo);
+    return inside.isEmpty() ? below : new Merge(inside, below, revision, values, upTo, reverse);
   }
 
   private static @Nullable Pending visible(@Nullable Pending newest, long revision, int upTo) {
@@ -210,6 +217,7 @@ public final class PendingVersions implements VersionSource {
     private final long revision;
     private final boolean values;
     private final int upTo;
+    private final Comparator<Bytes> keyOrder;
     private @Nullable Bytes pendingKey;
     private Version pendingVersion = Version.NONE;
     private boolean baseReady;
@@ -217,12 +225,14 @@ public final class PendingVersions implements VersionSource {
     private boolean fresh = true;
 
     Merge(
-        Iterator<Map.Entry<Bytes, Pending>> pending,
+        NavigableMap<Bytes, Pending> pending,
         KeyWalk base,
         long revision,
         boolean values,
-        int upTo) {
-      this.pending = pending;
+        int upTo,
+        boolean reverse) {
+      this.pending = (reverse ? pending.descendingMap() : pending).entrySet().iterator();
+      this.keyOrder = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
       this.values = values;
       this.base = base;
       this.revision = revision;
@@ -258,7 +268,7 @@ public final class PendingVersions implements VersionSource {
         onBase = true;
         return baseReady;
       }
-      int order = baseReady ? pendingKey.compareTo(base.key()) : -1;
+      int order = baseReady ? keyOrder.compare(pendingKey, base.key()) : -1;
       if (order == 0) {
         baseReady = base.next();
       }

@@ -32,7 +32,7 @@ interface RangeCollector {
     if (query.countOnly()) {
       return new Counter();
     }
-    return query.isSorted()
+    return query.needsSort()
         ? new SortingCollector(query, bounds)
         : new KeyOrderCollector(query, bounds);
   }

@@ -90,6 +90,28 @@ public record RangeQuery(
     return target != Target.KEY || order == Order.DESCEND;
   }
 
+  /** Returns whether the result is in descending key order. */
+  public boolean isReverse() {
+    return target == Target.KEY && order == Order.DESCEND;
+  }
+
+  /** Returns whether {@link #scan} finds the keys in another order than that of the result. */
+  boolean needsSort() {
+    return target != Target.KEY;
+  }
+
+  /** Opens the scan that finds the keys of the result. */
+  KeyWalk scan(VersionSource source, long asOf) {
+    return isReverse()
+        ? source.walkReverse(range, asOf, needsValues())
+        : source.walk(range, asOf, needsValues());
+  }
+
+  /** Returns the part of the range that {@link #scan} passes after a key. */
+  KeyRange after(Bytes key) {
+    return isReverse() ? KeyRange.of(range.start(), key) : KeyRange.of(key.next(), range.end());
+  }
+
   /** Returns whether the values are returned or compared. */
   boolean needsValues() {
     return !countOnly && (!keysOnly || target == Target.VALUE);

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeReading implements AutoCloseable {
   private final VersionSource source;
-  private final KeyRange range;
+  private final RangeQuery query;
   private final long revision;
   private final RangeCollector collector;
   private @Nullable KeyWalk scan;
   private @Nullable KeyCounter counter;
 
   private RangeReading(
-      VersionSource source, KeyRange range, long revision, RangeCollector collector) {
+      VersionSource source, RangeQuery query, long revision, RangeCollector collector) {
     this.source = source;
-    this.range = range;
+    this.query = query;
     this.revision = revision;
     this.collector = collector;
   }
@@ -29,9 +29,9 @@ public final class RangeReading implements AutoCloseable {
   public static RangeReading begin(
       VersionSource source, RangeQuery query, long revision, MvccReader.Bounds bounds) {
     RangeReading reading =
-        new RangeReading(source, query.range(), revision, RangeCollector.of(query, bounds));
+        new RangeReading(source, query, revision, RangeCollector.of(query, bounds));
     if (!reading.collector.onlyCounts() || !reading.leaveToCounter(query.range())) {
-      reading.scan = source.walk(query.range(), revision, query.needsValues());
+      reading.scan = query.scan(source, revision);
     }
     return reading;
   }
@@ -72,9 +72,7 @@ public final class RangeReading implements AutoCloseable {
     if (!collector.add(at)) {
       return false;
     }
-    if (!onlyCounted
-        && collector.onlyCounts()
-        && leaveToCounter(KeyRange.of(at.key().next(), range.end()))) {
+    if (!onlyCounted && collector.onlyCounts() && leaveToCounter(query.after(at.key()))) {
       at.close();
       scan = null;
     }

@@ -33,14 +33,25 @@ public record RangeSize(long keys, long weight, long peak) {
           .sum();
       return new RangeSize(weight == 0 ? 0 : 1, weight, weight);
     }
-    try (KeyWalk scan = source.walk(query.range(), revision, query.needsValues())) {
-      return measure(scan, query, maxBytes);
+    try (KeyWalk scan = query.scan(source, revision)) {
+      return measure(scan, query, query.needsSort(), maxBytes);
     }
   }
 
-  private static RangeSize measure(KeyWalk scan, RangeQuery query, long maxBytes) {
+  /**
+   * Returns the {@link #peak} of a read that sorts the keys of an ascending scan, or any number
+   * above {@code maxBytes}.
+   */
+  public static long peakOfSort(
+      VersionSource source, RangeQuery query, long revision, long maxBytes) {
+    try (KeyWalk scan = source.walk(query.range(), revision, query.needsValues())) {
+      return measure(scan, query, /* sorts= */ true, maxBytes).peak();
+    }
+  }
+
+  private static RangeSize measure(KeyWalk scan, RangeQuery query, boolean sorts, long maxBytes) {
     long limit = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
-    boolean replaces = query.isSorted() && query.limit() > 0;
+    boolean replaces = sorts && query.limit() > 0;
     PriorityQueue<Candidate> candidates = new PriorityQueue<>(
         Comparator.comparing(Candidate::sortKey, SortingCollector.order(query).reversed()));
     long keys = 0;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/** Collects the first keys in an order other than ascending keys. Not thread-safe. */
+/** Collects the first keys in the order of another field than the key. Not thread-safe. */
 final class SortingCollector implements RangeCollector {
   private final RangeQuery query;
   private final long maxBytes;

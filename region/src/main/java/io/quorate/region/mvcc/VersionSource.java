@@ -30,11 +30,22 @@ public interface VersionSource {
   Version at(Bytes key, long revision);
 
   /**
-   * Iterates over the keys of the range at the revision. Keys deleted by then may be included.
+   * Iterates in ascending order over the keys of the range at the revision. Keys deleted by then
+   * may be included.
    *
    * @param values whether to load values
    */
   KeyWalk walk(KeyRange range, long revision, boolean values);
+
+  /**
+   * Same as {@link #walk}, in descending order. The default holds the whole range in memory, so
+   * every source over stored data overrides it.
+   */
+  default KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    try (KeyWalk ascending = walk(range, revision, values)) {
+      return new BufferedReverseScan(ascending);
+    }
+  }
 
   /**
    * Counts the live keys of the range faster than a walk; empty if this source cannot.

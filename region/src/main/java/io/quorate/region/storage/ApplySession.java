@@ -70,6 +70,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   private boolean committed;
 
+  /** Rule version of the current entry. */
+  private int ruleVersion = LogCommands.RULES;
+
   /** Whether all mutations so far come from imports and restores. */
   private boolean bulkLoad = true;
 
@@ -114,7 +117,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
    * @throws IllegalStateException if the entry was already applied, or exceeds the session's budget
    */
   public List<Outcome> apply(long entryIndex, long entryTerm, LogCommands commands) {
-    List<Outcome> outcomes = applySome(entryIndex, entryTerm, commands.commands());
+    List<Outcome> outcomes = applySome(entryIndex, entryTerm, commands, 0);
     if (outcomes.size() < commands.commands().size()) {
       throw new IllegalStateException("log entry " + entryIndex + " needs several writes");
     }
@@ -134,8 +137,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     if (from == 0) {
       acceptHints(hinted);
     }
-    List<Outcome> outcomes =
-        applySome(entry.index(), entry.term(), commands.subList(from, commands.size()));
+    List<Outcome> outcomes = applySome(entry.index(), entry.term(), hinted.entry(), from);
     if (from + outcomes.size() == commands.size()) {
       position.complete(entry.index(), entry.term());
     } else if (!outcomes.isEmpty()) {
@@ -151,12 +153,15 @@ public final class ApplySession implements RegionView, AutoCloseable {
         pending);
   }
 
-  private List<Outcome> applySome(long entryIndex, long entryTerm, List<LoggedCommand> commands) {
+  private List<Outcome> applySome(long entryIndex, long entryTerm, LogCommands entry, int from) {
     if (committed) {
       throw new IllegalStateException("the session was already committed");
     }
     position.requireNew(entryIndex);
     leases.enter(entryTerm);
+    ruleVersion = entry.ruleVersion();
+    List<LoggedCommand> commands =
+        entry.commands().subList(from, entry.commands().size());
     stored.prefetch(commands);
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     for (LoggedCommand command : commands) {
@@ -495,6 +500,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   @Override
+  public int ruleVersion() {
+    return ruleVersion;
+  }
+
+  @Override
   public Version head(Bytes key) {
     return pending.head(key);
   }
@@ -507,6 +517,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
     return pending.walk(range, revision, values);
+  }
+
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    return pending.walkReverse(range, revision, values);
   }
 
   /** Has no effect: a session holds no resources. */

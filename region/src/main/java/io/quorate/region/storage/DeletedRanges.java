@@ -8,8 +8,10 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.WriteLock;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Hides ranges whose deletion is committed, but has not written all tombstones yet. So reads need
@@ -63,13 +65,22 @@ final class DeletedRanges implements VersionSource {
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    List<KeyRange> visible =
-        UnownedRanges.gaps(deletions.stream().map(WriteLock::range).toList()).stream()
-            .filter(range::overlaps)
-            .map(range::intersect)
-            .toList();
     return new Concatenation(
-        visible.stream().map(part -> base.walk(part, revision, values)).toList());
+        visible(range).map(part -> base.walk(part, revision, values)).toList());
+  }
+
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    return new Concatenation(visible(range)
+        .sorted(Comparator.comparing(KeyRange::start).reversed())
+        .map(part -> base.walkReverse(part, revision, values))
+        .toList());
+  }
+
+  private Stream<KeyRange> visible(KeyRange range) {
+    return UnownedRanges.gaps(deletions.stream().map(WriteLock::range).toList()).stream()
+        .filter(range::overlaps)
+        .map(range::intersect);
   }
 
   /** Walks over one range after the other. */

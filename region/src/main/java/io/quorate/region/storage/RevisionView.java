@@ -74,4 +74,9 @@ record RevisionView(
   public KeyWalk walk(KeyRange range, long asOf, boolean values) {
     return versions.walk(range, Math.min(asOf, revision), values);
   }
+
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long asOf, boolean values) {
+    return versions.walkReverse(range, Math.min(asOf, revision), values);
+  }
 }

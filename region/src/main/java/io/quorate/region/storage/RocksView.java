@@ -135,6 +135,11 @@ final class RocksView implements VersionSource {
   }
 
   @Override
+  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    return disk.scanReverse(range, revision, values);
+  }
+
+  @Override
   public Optional<KeyCounter> counter(KeyRange range, long revision) {
     return Optional.of(new BlockCounter(this, counts, gcSafePoint, range, revision));
   }

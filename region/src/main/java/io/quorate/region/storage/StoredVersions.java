@@ -186,4 +186,9 @@ final class StoredVersions implements VersionSource {
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
     return stored.walk(range, revision, values);
   }
+
+  @Override
+  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+    return stored.walkReverse(range, revision, values);
+  }
 }

@@ -7,6 +7,7 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.proto.RangeRequest;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
+import io.quorate.proto.SortOrder;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
@@ -81,6 +82,23 @@ class LongRangeTest {
     assertThat(needed).isGreaterThan(1);
     assertThat(region.responses).hasSize(2);
     assertThat(region.responses.get(1).getRange().getCount()).isEqualTo(KEYS);
+  }
+
+  @Test
+  void aDescendingReadEndsEarlyOnlyForAClientThatContinues() {
+    RangeRequest.Builder last = RangeRequest.newBuilder()
+        .setSortOrder(SortOrder.SORT_DESCEND)
+        .setSkipCount(true)
+        .setPageBytes(1)
+        .setLimit(10);
+    begin(last);
+    begin(last.setReversePages(true));
+    assertThat(slices).isEmpty();
+    assertThat(region.responses.get(0).getRange().getKvsCount()).isEqualTo(10);
+    assertThat(region.responses.get(1).getRange().getMore()).isTrue();
+    assertThat(region.responses.get(1).getRange().getKvsList())
+        .extracting(kv -> kv.getKey().toStringUtf8())
+        .containsExactly("key14999");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.Protocol;
 import io.quorate.raft.LogEntry;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.LogCommands;
@@ -26,7 +27,8 @@ public final class Entries {
     return new LogEntry(
         index,
         term,
-        Bytes.wrap(LogCodec.encode(LogCommands.of(region.descriptor().epoch(), commands))));
+        Bytes.wrap(LogCodec.encode(
+            LogCommands.of(region.descriptor().epoch(), commands, Protocol.FEATURE_LEVEL_MAX))));
   }
 
   /** Applies the commands as the region's next entry. */

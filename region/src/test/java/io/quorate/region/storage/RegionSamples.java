@@ -8,6 +8,7 @@ import io.quorate.model.Keyspace;
 import io.quorate.model.NumberChange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -162,6 +163,15 @@ final class RegionSamples {
     LoggedCommand retry = new LoggedCommand(
         5_100, 52, REQUEST.proposed(1), new Import(List.of(new Import.Entry(KEY, VALUE))));
     entry("lasting-retry", LogCommands.of(EPOCH, List.of(retry)), LogCodec::encode);
+    Txn reverse = new Txn(
+        List.of(),
+        List.of(read(RangeQuery.Target.KEY, RangeQuery.Order.DESCEND, false, false, true)),
+        List.of());
+    entry(
+        "reverse-read",
+        LogCommands.of(
+            EPOCH, List.of(new LoggedCommand(5_100, 52, REQUEST, reverse)), Protocol.REVERSE_READS),
+        LogCodec::encode);
   }
 
   private void wholeRanges() {

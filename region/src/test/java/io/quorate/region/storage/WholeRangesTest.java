@@ -44,6 +44,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -148,9 +149,17 @@ class WholeRangesTest {
   }
 
   private RangeResult read(long at) {
-    return ((Result.Found)
-            ((Outcome.Done) region.read(RangeQuery.of(KeyRange.ALL).at(at), revision, 0, BOUNDS))
-                .result())
+    RangeQuery all = RangeQuery.of(KeyRange.ALL).at(at);
+    RangeResult found = read(all);
+    List<KeyVersion> reversed = new ArrayList<>(
+        read(all.sortedBy(RangeQuery.Target.KEY, RangeQuery.Order.DESCEND)).items());
+    Collections.reverse(reversed);
+    assertThat(reversed).isEqualTo(found.items());
+    return found;
+  }
+
+  private RangeResult read(RangeQuery query) {
+    return ((Result.Found) ((Outcome.Done) region.read(query, revision, 0, BOUNDS)).result())
         .range();
   }
 

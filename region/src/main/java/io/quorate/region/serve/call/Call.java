@@ -178,6 +178,12 @@ public final class Call {
     return query != null && request.message().getRange().getBelowCompacted();
   }
 
+  /** Returns whether the client of a range read continues after a result that ends early. */
+  public boolean acceptsPages() {
+    return !query().isSorted()
+        || (query().isReverse() && request.message().getRange().getReversePages());
+  }
+
   /** Returns the query of a range read. */
   public RangeQuery query() {
     if (query == null) {

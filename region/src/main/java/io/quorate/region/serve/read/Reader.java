@@ -318,7 +318,7 @@ public final class Reader {
         query,
         revision,
         call.mayReadBelowCompacted() ? 0 : oracle.newestKnown().compacted(),
-        new MvccReader.Bounds(config.maxPageBytes(), !query.isSorted()),
+        new MvccReader.Bounds(config.maxPageBytes(), call.acceptsPages()),
         call.pastTxns());
     advance(new Reading(call, read, readMark, revision));
   }

@@ -324,17 +324,17 @@ public final class WriteLoop implements WriteQueue {
     batch.enter(Batch.Stage.PROPOSED, now);
     calls.forEach(call -> call.reached(StageTimes.Stage.REVISION, now));
     boolean handled = batch.hasOutcomeHandler();
-    Futures.onComplete(
-        raft.propose(batch.encode(LogCommands.of(context.descriptor().epoch(), commands)), term),
-        (result, failure) -> {
-          Runnable task = () -> onProposed(batch, result, failure);
-          // Outcome handlers may read leases from disk.
-          if (handled) {
-            context.post(task);
-          } else {
-            context.postNonBlocking(task);
-          }
-        });
+    LogCommands entry = LogCommands.of(
+        context.descriptor().epoch(), commands, oracle.newestKnown().featureLevel());
+    Futures.onComplete(raft.propose(batch.encode(entry), term), (result, failure) -> {
+      Runnable task = () -> onProposed(batch, result, failure);
+      // Outcome handlers may read leases from disk.
+      if (handled) {
+        context.post(task);
+      } else {
+        context.postNonBlocking(task);
+      }
+    });
   }
 
   private void onProposed(Batch batch, @Nullable EntryResult result, @Nullable Throwable failure) {

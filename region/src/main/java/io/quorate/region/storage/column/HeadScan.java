@@ -1,6 +1,5 @@
 package io.quorate.region.storage.column;
 
-import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
@@ -8,7 +7,6 @@ import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.format.Head;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -76,21 +74,9 @@ final class HeadScan implements KeyWalk {
 
   @Override
   public Version version() {
-    if (head == null) {
-      return iterators.dataVersion(values);
-    }
-    if (!values) {
-      return head.version().withoutValue();
-    }
-    if (head.hasValue()) {
-      return head.version();
-    }
-    byte[] place = VersionKey.encode(Keyspace.USER, key, head.version());
-    iterators.data().advanceTo(place);
-    if (!Arrays.equals(place, iterators.data().key())) {
-      throw new CorruptDataException("the newest value of key " + key + " is missing");
-    }
-    return iterators.dataVersion(true);
+    return head == null
+        ? iterators.dataVersion(values)
+        : iterators.headVersion(key, head, values, RecordIterator::advanceTo);
   }
 
   @Override

@@ -97,4 +97,17 @@ public final class NewestReader {
         ? new HeadScan(database, range, revision, values)
         : new VersionScan(VersionCursor.of(database, range), revision, values);
   }
+
+  /** Same as {@link #scan}, in descending order. */
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+    // The iterators over a single key use prefix filters, which only work forward.
+    return range.isEmpty() || range.isSingle()
+        ? scan(range, revision, values)
+        : new ReverseScan(
+            database,
+            range,
+            revision,
+            values,
+            database.hasVersionsInPlace() && indexed.getAsBoolean());
+  }
 }

@@ -6,8 +6,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Moves forward over the records of one family, up to a bound. A failed read throws. Not
- * thread-safe.
+ * Moves over the records of one family, between two bounds. A failed read throws. Not thread-safe.
  */
 final class RecordIterator {
   /** Number of records to step over before a seek. A seek costs about as much as these steps. */
@@ -23,17 +22,19 @@ final class RecordIterator {
 
   private final StoreDatabase database;
   private final RocksIterator records;
+  private final byte[] lower;
   private final byte[] upper;
   private byte @Nullable [] key;
   private boolean started;
 
-  RecordIterator(StoreDatabase database, RocksIterator records, byte[] upper) {
+  RecordIterator(StoreDatabase database, RocksIterator records, byte[] lower, byte[] upper) {
     this.database = database;
     this.records = records;
+    this.lower = lower;
     this.upper = upper;
   }
 
-  /** Returns the current storage key; null at the end, and before the first {@link #advanceTo}. */
+  /** Returns the current storage key; null at the end, and before the first move. */
   byte @Nullable [] key() {
     return key;
   }
@@ -70,9 +71,35 @@ final class RecordIterator {
       next();
     }
     if (!started || isBefore(target)) {
-      started = true;
-      records.seek(target);
-      fetch();
+      seek(target);
+    }
+  }
+
+  /** Moves to the first record at or after the target, from any position. */
+  void seek(byte[] target) {
+    started = true;
+    records.seek(target);
+    fetch();
+  }
+
+  void previous() {
+    records.prev();
+    fetchAtOrAfterLower();
+  }
+
+  /**
+   * Moves to the last record before the target. Never moves forward, so it passes a run of deleted
+   * records only once.
+   */
+  void retreatBefore(byte[] target) {
+    if (started && (key == null || isBefore(target))) {
+      return;
+    }
+    started = true;
+    records.seekForPrev(target);
+    fetchAtOrAfterLower();
+    if (Arrays.equals(key, target)) {
+      previous();
     }
   }
 
@@ -81,9 +108,18 @@ final class RecordIterator {
   }
 
   private void fetch() {
+    byte[] found = current();
+    key = found != null && Arrays.compareUnsigned(found, upper) < 0 ? found : null;
+  }
+
+  private void fetchAtOrAfterLower() {
+    byte[] found = current();
+    key = found != null && Arrays.compareUnsigned(found, lower) >= 0 ? found : null;
+  }
+
+  private byte @Nullable [] current() {
     try {
-      byte[] found = StoreDatabase.isValid(records) ? records.key() : null;
-      key = found != null && Arrays.compareUnsigned(found, upper) < 0 ? found : null;
+      return StoreDatabase.isValid(records) ? records.key() : null;
     } catch (RocksDBException e) {
       throw database.readFailed("reading a range", e);
     }
