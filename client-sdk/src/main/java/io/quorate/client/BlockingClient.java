@@ -194,8 +194,8 @@ public final class BlockingClient {
   }
 
   /**
-   * Iterates over a range in key order at one revision. The next page is fetched while the current
-   * one is read.
+   * Iterates over a range in ascending or descending key order at one revision. The next page is
+   * fetched while the current one is read.
    */
   public Iterator<KeyValue> iterate(KeyRange range, RangeOptions options) {
     return new PagedIterator(client.pages(range, options));

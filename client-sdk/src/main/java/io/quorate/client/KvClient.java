@@ -213,12 +213,12 @@ public interface KvClient {
     return range(range, RangeOptions.DEFAULT.withCountOnly()).thenApply(RangeResult::count);
   }
 
-  /** Reads a range page by page, in key order, at one revision. */
+  /** Reads a range page by page, in ascending or descending key order, at one revision. */
   default PageReader pages(KeyRange range, RangeOptions options) {
     return new PageReader(this, range, options);
   }
 
-  /** Publishes the keys of a range in key order at one revision. Holds one page in memory. */
+  /** Publishes the keys of {@link #pages}. Holds one page in memory. */
   default Flow.Publisher<KeyValue> stream(KeyRange range, RangeOptions options) {
     return new PagePublisher(() -> pages(range, options), BaseClient.callbacks(this));
   }

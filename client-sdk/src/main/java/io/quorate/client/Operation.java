@@ -114,15 +114,14 @@ public sealed interface Operation<R> extends OperationProperties
   }
 
   /**
-   * Reads the first keys of a range in key order, as many as one response holds. The result is
-   * empty only if the range is, and has no count. {@link RangeResult#more} says whether further
-   * keys may follow.
+   * Reads the first keys of a range in ascending or descending key order, as many as one response
+   * holds. The result is empty only if the range is, and has no count. {@link RangeResult#more}
+   * says whether further keys may follow.
    */
   record Page(KeyRange range, RangeOptions options) implements Operation<RangeResult> {
     public Page {
-      if (!options.inKeyOrder() || options.countOnly()) {
-        throw new IllegalArgumentException(
-            "paged reads need ascending key order and must include keys");
+      if (options.target() != SortTarget.KEY || options.countOnly()) {
+        throw new IllegalArgumentException("paged reads need key order and must include keys");
       }
     }
 

@@ -3,15 +3,16 @@ package io.quorate.client;
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.Priority;
+import io.quorate.client.call.ScanRanges;
 import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads a range page by page in key order, all pages at one revision, over any number of regions.
- * Holds one page at a time. Not thread-safe: request the next page only after the previous one has
- * arrived.
+ * Reads a range page by page in ascending or descending key order, all pages at one revision, over
+ * any number of regions. Holds one page at a time. Not thread-safe: request the next page only
+ * after the previous one has arrived.
  */
 @Api
 public final class PageReader {
@@ -62,7 +63,7 @@ public final class PageReader {
     next = done
         ? new Operation.Page(next.range(), options)
         : new Operation.Page(
-            new KeyRange(kvs.get(kvs.size() - 1).key().next(), next.range().end()),
+            ScanRanges.after(next.range(), kvs.get(kvs.size() - 1).key(), options.order()),
             options.withLimit(Math.max(0, limit - kvs.size())));
     return kvs.isEmpty()
         ? Optional.empty()

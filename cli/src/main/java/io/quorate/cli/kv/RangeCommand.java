@@ -77,7 +77,7 @@ public final class RangeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     KeyRange range = keys.range(cluster, true);
-    boolean paged = !countOnly && !descending && (sortBy == null || sortBy == SortTarget.KEY);
+    boolean paged = !countOnly && (sortBy == null || sortBy == SortTarget.KEY);
     if (format != null && (keysOnly || countOnly || output.isJson())) {
       throw new IllegalArgumentException(
           "--format does not go with --keys-only, --count-only or --json");

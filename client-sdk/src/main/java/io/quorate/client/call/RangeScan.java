@@ -33,7 +33,7 @@ import java.util.function.IntFunction;
 /*
  * For one region, the region itself chooses the revision, unless a follower in this process can confirm the read. For several regions, the revision is requested from PD after
  * the request arrived, and every part is read at it. In key order with a limit, regions are read one after the other
- * until the limit is reached; the remaining ones are only counted and checked for further keys. If the keys are counted, every region must be read anyway: then a few keys of the next regions are
+ * until the limit is reached; without a count, a later region is read only to learn whether there are further keys. If the keys are counted, every region must be read anyway: then a few keys of the next regions are
  * read beside the first one. Otherwise all regions
  * are read at the same time, and the result is sorted and truncated here. If a region was split or merged meanwhile,
  * the scan starts again. A revision from PD is newer than everything that was compacted before the request. So a later
@@ -88,11 +88,22 @@ public final class RangeScan {
    * {@code CompletionException}.
    */
   public CompletableFuture<RangeResult> run() {
-    return regions
-        .plan(range, deadlineNanos)
+    return plan()
         .thenCompose(this::read)
         .exceptionallyCompose(failure ->
             mayBePlannedAgain(failure) ? run() : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Returns the pieces of the range; only the first one if the others may not be needed. */
+  private CompletableFuture<List<Piece>> plan() {
+    boolean revisionOfAllRegions = options.stale() && options.revision() == 0;
+    return isLimitedInKeyOrder() && !options.count() && !revisionOfAllRegions && !range.isEmpty()
+        ? regions.planFirst(range, options.order(), deadlineNanos).thenApply(List::of)
+        : regions.plan(range, deadlineNanos);
+  }
+
+  private boolean isLimitedInKeyOrder() {
+    return options.limit() > 0 && options.target() == SortTarget.KEY && !options.countOnly();
   }
 
   private boolean mayBePlannedAgain(Throwable failure) {
@@ -103,7 +114,7 @@ public final class RangeScan {
   }
 
   private CompletableFuture<RangeResult> read(List<Piece> pieces) {
-    if (pieces.size() == 1) {
+    if (pieces.size() == 1 && pieces.get(0).range().equals(range)) {
       Piece only = pieces.get(0);
       Route route = only.route();
       return options.revision() == 0
@@ -142,7 +153,10 @@ public final class RangeScan {
   }
 
   private CompletableFuture<RangeResult> readAt(List<Piece> pieces, RangeOptions at) {
-    if (at.limit() > 0 && at.target() == SortTarget.KEY && !at.countOnly()) {
+    if (isLimitedInKeyOrder() && !at.count()) {
+      return readUpToLimit(range, at, new ArrayList<>());
+    }
+    if (isLimitedInKeyOrder()) {
       List<Piece> remaining = new ArrayList<>(pieces);
       if (at.order() == SortOrder.DESCENDING) {
         Collections.reverse(remaining);
@@ -153,7 +167,27 @@ public final class RangeScan {
         .thenApply(parts -> RangeMerge.merge(at.revision(), parts, at));
   }
 
-  /** Reads one region after the other, in the requested order, until the limit is reached. */
+  /** Reads one region after the other until the limit is reached and a further key is known. */
+  private CompletableFuture<RangeResult> readUpToLimit(
+      KeyRange rest, RangeOptions at, List<KeyValue> found) {
+    if (rest.isEmpty()) {
+      return CompletableFuture.completedFuture(new RangeResult(at.revision(), found, false, 0));
+    }
+    long left = at.limit() - found.size();
+    RangeOptions how = left > 0 ? at.withLimit(left) : at.withLimit(1).withKeysOnly();
+    return regions
+        .planFirst(rest, at.order(), deadlineNanos)
+        .thenCompose(piece -> fetch(piece.range(), how).thenCompose(part -> {
+          if (left > 0) {
+            found.addAll(part.kvs());
+          }
+          return part.more() || part.kvs().size() > left
+              ? CompletableFuture.completedFuture(new RangeResult(at.revision(), found, true, 0))
+              : readUpToLimit(ScanRanges.after(rest, piece.range(), at.order()), at, found);
+        }));
+  }
+
+  /** Reads one region after the other until the limit is reached, and counts the keys of all. */
   private final class Pass {
     private final List<Piece> pieces;
     private final RangeOptions at;
@@ -165,8 +199,8 @@ public final class RangeScan {
     Pass(List<Piece> pieces, RangeOptions at) {
       this.pieces = pieces;
       this.at = at;
-      int regionsAhead =
-          at.count() && at.inKeyOrder() ? Math.min(AHEAD_REGIONS, parallelism - 1) : 0;
+      // An older store would refuse a descending read ahead that exceeds its page.
+      int regionsAhead = at.inKeyOrder() ? Math.min(AHEAD_REGIONS, parallelism - 1) : 0;
       for (int i = 1; i <= regionsAhead && i < pieces.size(); i++) {
         KeyRange part = pieces.get(i).range();
         ahead.put(
@@ -181,12 +215,6 @@ public final class RangeScan {
     CompletableFuture<RangeResult> from(int position, long left) {
       if (position == pieces.size()) {
         return CompletableFuture.completedFuture(joined(parts, at));
-      }
-      if (left == 0 && !at.count()) {
-        return anyLeft(pieces, position, at).thenApply(any -> {
-          parts.add(new RangeResult(at.revision(), List.of(), any, 0));
-          return joined(parts, at);
-        });
       }
       if (left == 0) {
         return each(pieces.size() - position, i -> probe(position + i)).thenApply(probes -> {
@@ -220,17 +248,6 @@ public final class RangeScan {
     }
   }
 
-  /** Returns whether keys remain beyond the limit. Stops at the first region that has one. */
-  private CompletableFuture<Boolean> anyLeft(List<Piece> pieces, int from, RangeOptions at) {
-    if (from == pieces.size()) {
-      return CompletableFuture.completedFuture(false);
-    }
-    return fetch(pieces.get(from).range(), at.withLimit(1).withKeysOnly())
-        .thenCompose(probe -> probe.kvs().isEmpty()
-            ? anyLeft(pieces, from + 1, at)
-            : CompletableFuture.completedFuture(true));
-  }
-
   /** Merges the parts. They are in the order of the scan, and the merge needs key order. */
   private static RangeResult joined(List<RangeResult> parts, RangeOptions at) {
     List<RangeResult> inKeyOrder = new ArrayList<>(parts);
@@ -250,11 +267,11 @@ public final class RangeScan {
 
   private CompletableFuture<RangeResult> rest(
       KeyRange part, RangeOptions how, RangeResult first, List<KeyValue> read) {
-    Bytes next = read.get(read.size() - 1).key().next();
+    Bytes last = read.get(read.size() - 1).key();
     RangeOptions pinned = how.revision() > 0 ? how : how.at(first.revision()).withBelowCompacted();
     RangeOptions onward =
         pinned.withLimit(how.limit() == 0 ? 0 : how.limit() - read.size()).withoutCount();
-    return page(KeyRange.of(next, part.end()), onward).thenCompose(page -> {
+    return page(ScanRanges.after(part, last, how.order()), onward).thenCompose(page -> {
       read.addAll(page.kvs());
       if (isLimitedBySize(page, onward)) {
         return rest(part, how, first, read);
@@ -266,13 +283,13 @@ public final class RangeScan {
 
   private static boolean isLimitedBySize(RangeResult page, RangeOptions how) {
     return page.more()
-        && how.inKeyOrder()
+        && how.target() == SortTarget.KEY
         && !page.kvs().isEmpty()
         && (how.limit() == 0 || page.kvs().size() < how.limit());
   }
 
   private CompletableFuture<RangeResult> page(KeyRange part, RangeOptions how) {
-    RangeRequest.Builder request = Messages.range(part, how);
+    RangeRequest.Builder request = Messages.page(part, how);
     if (memory != AnswerMemory.UNLIMITED) {
       // Many small keys need much more heap than their bytes. Small pages let the caller count them
       // in time.

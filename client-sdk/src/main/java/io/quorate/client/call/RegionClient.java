@@ -7,6 +7,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.SortOrder;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.retry.Attempt;
@@ -174,6 +175,20 @@ public final class RegionClient {
       }
     }
     return CompletableFuture.completedFuture(pieces);
+  }
+
+  /** Returns the piece of {@link #plan} at which a scan begins. The range must not be empty. */
+  public CompletableFuture<Piece> planFirst(KeyRange range, SortOrder order, long deadlineNanos) {
+    if (closed) {
+      return CompletableFuture.failedFuture(closedNow());
+    }
+    Piece piece = order == SortOrder.ASCENDING
+        ? directory.table().first(range)
+        : directory.table().last(range);
+    return piece.route() != null
+        ? CompletableFuture.completedFuture(piece)
+        : bounded(directory.load(piece.range().start()), deadlineNanos)
+            .thenCompose(loaded -> planFirst(range, order, deadlineNanos));
   }
 
   /**

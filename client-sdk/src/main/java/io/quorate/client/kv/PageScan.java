@@ -6,7 +6,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
-import io.quorate.client.route.RoutingTable.Piece;
+import io.quorate.client.call.ScanRanges;
 import io.quorate.client.wire.Messages;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the first page of a range: from the first region that has keys in it. Thread-safe.
+ * Reads the first page of a range in either key order: from the first region that has keys in it.
+ * Thread-safe.
  *
  * @param options have the revision and the limit of the page
  * @param background whether the read yields to other requests
@@ -26,28 +27,23 @@ record PageScan(
         ? CompletableFuture.completedFuture(
             new RangeResult(options.revision(), List.of(), false, 0))
         : regions
-            .plan(KeyRange.single(range.start()), deadlineNanos)
-            .thenCompose(pieces -> read(part(pieces.get(0), range), range));
-  }
-
-  private static KeyRange part(Piece first, KeyRange range) {
-    return first.route() == null
-        ? first.range()
-        : first.route().region().range().intersect(range);
+            .planFirst(range, options.order(), deadlineNanos)
+            .thenCompose(piece -> read(piece.range(), range));
   }
 
   private CompletableFuture<RangeResult> read(KeyRange part, KeyRange range) {
-    boolean last = part.end().equals(range.end());
+    KeyRange rest = ScanRanges.after(range, part, options.order());
+    boolean last = rest.isEmpty();
     return regions
         .execute(
             new RegionOperation.RangePart(
                 part,
-                Messages.range(part, options).setBackground(background).build(),
+                Messages.page(part, options).setBackground(background).build(),
                 /* respectsLocks= */ true),
             deadlineNanos,
             /* direct= */ true)
         .thenCompose(page -> page.kvs().isEmpty() && !last
-            ? first(KeyRange.of(part.end(), range.end()))
+            ? first(rest)
             : CompletableFuture.completedFuture(
                 new RangeResult(options.revision(), page.kvs(), page.more() || !last, 0)))
         .exceptionallyCompose(

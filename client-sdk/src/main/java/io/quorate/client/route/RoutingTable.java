@@ -5,8 +5,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * region is known. A change creates a new table, so readers need no lock.
  */
 public final class RoutingTable {
-  public static final RoutingTable EMPTY = new RoutingTable(new Route[0]);
+  public static final RoutingTable EMPTY = new RoutingTable(List.of());
 
-  private final Route[] routes;
+  private final List<Route> routes;
 
-  private RoutingTable(Route[] routes) {
+  private RoutingTable(List<Route> routes) {
     this.routes = routes;
   }
 
@@ -32,23 +32,23 @@ public final class RoutingTable {
   public record Piece(KeyRange range, @Nullable Route route) {}
 
   public int size() {
-    return routes.length;
+    return routes.size();
   }
 
   public List<Route> routes() {
-    return List.of(routes);
+    return Collections.unmodifiableList(routes);
   }
 
   /** Returns the route of the region that contains the key, or null if it is unknown. */
   public @Nullable Route find(Bytes key) {
     int at = lastStartingAtOrBefore(key);
-    return at >= 0 && routes[at].region().range().contains(key) ? routes[at] : null;
+    return at >= 0 && routes.get(at).region().range().contains(key) ? routes.get(at) : null;
   }
 
   /** Returns the start of the gap that contains an unknown key. */
   public Bytes gapStart(Bytes key) {
     int at = lastStartingAtOrBefore(key);
-    return at < 0 ? Bytes.EMPTY : routes[at].region().range().end();
+    return at < 0 ? Bytes.EMPTY : routes.get(at).region().range().end();
   }
 
   /**
@@ -60,8 +60,8 @@ public final class RoutingTable {
       return pieces;
     }
     Bytes from = range.start();
-    for (int i = Math.max(0, lastStartingAtOrBefore(from)); i < routes.length; i++) {
-      KeyRange owned = routes[i].region().range();
+    for (int i = Math.max(0, lastStartingAtOrBefore(from)); i < routes.size(); i++) {
+      KeyRange owned = routes.get(i).region().range();
       KeyRange part = owned.intersect(KeyRange.of(from, range.end()));
       if (part.isEmpty()) {
         if (owned.start().compareTo(from) > 0) {
@@ -72,7 +72,7 @@ public final class RoutingTable {
       if (part.start().compareTo(from) > 0) {
         pieces.add(new Piece(KeyRange.of(from, part.start()), null));
       }
-      pieces.add(new Piece(part, routes[i]));
+      pieces.add(new Piece(part, routes.get(i)));
       if (part.end().isEmpty()) {
         return pieces;
       }
@@ -85,28 +85,54 @@ public final class RoutingTable {
     return pieces;
   }
 
+  /** Returns the first piece of {@link #split}, for a range that is not empty. */
+  public Piece first(KeyRange range) {
+    int at = lastStartingAtOrBefore(range.start());
+    Bytes end = at + 1 < routes.size() ? routes.get(at + 1).region().range().start() : Bytes.EMPTY;
+    return split(range.intersect(KeyRange.of(Bytes.EMPTY, end))).get(0);
+  }
+
+  /** Returns the last piece of {@link #split}, for a range that is not empty. */
+  public Piece last(KeyRange range) {
+    int at = range.isUnbounded() ? routes.size() - 1 : lastStartingAtOrBefore(range.end());
+    if (at >= 0
+        && !range.isUnbounded()
+        && routes.get(at).region().range().start().equals(range.end())) {
+      at--;
+    }
+    Bytes start = at < 0 ? Bytes.EMPTY : routes.get(at).region().range().start();
+    List<Piece> pieces = split(range.intersect(KeyRange.of(start, Bytes.EMPTY)));
+    return pieces.get(pieces.size() - 1);
+  }
+
   /** Adds each route that is not older than the routes it overlaps, and removes those. */
   public RoutingTable with(Collection<Route> fresh) {
-    RoutingTable table = this;
+    List<Route> next = new ArrayList<>(routes);
+    boolean changed = false;
     for (Route route : fresh) {
-      table = table.with(route);
+      changed |= insert(next, route);
     }
-    return table;
+    return changed ? new RoutingTable(next) : this;
   }
 
   /** Same as {@link #with(Collection)}, for one route. */
   public RoutingTable with(Route fresh) {
+    return with(List.of(fresh));
+  }
+
+  /** Returns false if the route is stale. */
+  private static boolean insert(List<Route> routes, Route fresh) {
     KeyRange range = fresh.region().range();
-    int before = lastStartingAtOrBefore(range.start());
+    int before = lastStartingAtOrBefore(routes, range.start());
     int first =
-        before >= 0 && routes[before].region().range().overlaps(range) ? before : before + 1;
+        before >= 0 && routes.get(before).region().range().overlaps(range) ? before : before + 1;
     int after = first;
     @Nullable Peer leader = fresh.leader();
     long term = fresh.term();
-    while (after < routes.length && routes[after].region().range().overlaps(range)) {
-      Route old = routes[after];
+    while (after < routes.size() && routes.get(after).region().range().overlaps(range)) {
+      Route old = routes.get(after);
       if (isStale(fresh.region(), old.region())) {
-        return this;
+        return false;
       }
       if (old.region().id().equals(fresh.region().id()) && keepsLeader(old, fresh)) {
         leader = old.leader();
@@ -119,11 +145,13 @@ public final class RoutingTable {
       }
       after++;
     }
-    Route[] next = new Route[routes.length - (after - first) + 1];
-    System.arraycopy(routes, 0, next, 0, first);
-    next[first] = fresh.withLeader(leader, term);
-    System.arraycopy(routes, after, next, first + 1, routes.length - after);
-    return new RoutingTable(next);
+    if (after == first + 1) {
+      routes.set(first, fresh.withLeader(leader, term));
+    } else {
+      routes.subList(first, after).clear();
+      routes.add(first, fresh.withLeader(leader, term));
+    }
+    return true;
   }
 
   /**
@@ -133,14 +161,14 @@ public final class RoutingTable {
    */
   public RoutingTable withLeader(RegionDescriptor region, @Nullable Peer leader) {
     int at = lastStartingAtOrBefore(region.range().start());
-    if (at < 0 || !routes[at].region().id().equals(region.id())) {
+    if (at < 0 || !routes.get(at).region().id().equals(region.id())) {
       return this;
     }
-    if (leader != null && !routes[at].region().peers().contains(leader)) {
+    if (leader != null && !routes.get(at).region().peers().contains(leader)) {
       return this;
     }
-    Route[] next = routes.clone();
-    next[at] = routes[at].withLeader(leader, routes[at].term());
+    List<Route> next = new ArrayList<>(routes);
+    next.set(at, routes.get(at).withLeader(leader, routes.get(at).term()));
     return new RoutingTable(next);
   }
 
@@ -163,11 +191,15 @@ public final class RoutingTable {
 
   /** Returns -1 if every region starts after the key. */
   private int lastStartingAtOrBefore(Bytes key) {
+    return lastStartingAtOrBefore(routes, key);
+  }
+
+  private static int lastStartingAtOrBefore(List<Route> routes, Bytes key) {
     int low = 0;
-    int high = routes.length - 1;
+    int high = routes.size() - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      if (routes[middle].region().range().start().compareTo(key) <= 0) {
+      if (routes.get(middle).region().range().start().compareTo(key) <= 0) {
         low = middle + 1;
       } else {
         high = middle - 1;
@@ -178,6 +210,6 @@ public final class RoutingTable {
 
   @Override
   public String toString() {
-    return Arrays.toString(routes);
+    return routes.toString();
   }
 }

@@ -30,7 +30,7 @@ public interface BlockingTransaction {
     return found;
   }
 
-  /** Reads keys of a range. */
+  /** Reads keys of a range like {@link Transaction#range}, without a count. */
   List<KeyValue> range(KeyRange range, RangeOptions options);
 
   /** Reads all keys of a range in key order. */

@@ -126,7 +126,8 @@ public final class CallerThreadTransaction<T> {
 
     @Override
     public List<KeyValue> range(KeyRange range, RangeOptions options) {
-      return waiting.on(transaction.range(range, options), false).kvs();
+      // The caller cannot see the count, which would depend on the whole range.
+      return waiting.on(transaction.range(range, options.withoutCount()), false).kvs();
     }
 
     @Override

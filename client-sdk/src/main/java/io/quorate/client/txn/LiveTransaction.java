@@ -13,6 +13,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +47,10 @@ final class LiveTransaction implements Transaction {
   private final NavigableMap<Bytes, List<TxnOp>> updates = new TreeMap<>();
 
   private final Set<KeyRange> readSet = new LinkedHashSet<>();
+
+  /** Ranges of partial reads that are in progress or have failed. They count as completely read. */
+  @GuardedBy("this")
+  private final List<KeyRange> unfinished = new ArrayList<>();
   /** Ranges whose keys are completely contained in {@link #state}. */
   private final Set<KeyRange> seen = new LinkedHashSet<>();
 
@@ -137,6 +142,9 @@ final class LiveTransaction implements Transaction {
       return CompletableFuture.failedFuture(new IllegalArgumentException(
           "a transaction reads only at its start revision: use a snapshot for other revisions"));
     }
+    if (PartialRead.suits(range, options)) {
+      return readPart(range, options);
+    }
     boolean touched;
     synchronized (this) {
       checkOpen();
@@ -160,6 +168,34 @@ final class LiveTransaction implements Transaction {
     });
   }
 
+  private CompletableFuture<RangeResult> readPart(KeyRange range, RangeOptions options) {
+    List<Bytes> updated;
+    synchronized (this) {
+      checkOpen();
+      unfinished.add(range);
+      updated = updatedIn(range);
+      updated.forEach(key -> readSet.add(KeyRange.single(key)));
+    }
+    return ParallelReads.of(updated, this::read).thenCompose(evaluated -> {
+      PartialRead part = partialRead(range, options);
+      return reads
+          .at(range, part.storedOptions())
+          .thenCombine(
+              ParallelReads.of(part.keysToCheck(), reads::withoutValue),
+              (stored, replaced) -> finishPart(range, part.merge(stored, replaced.size())));
+    });
+  }
+
+  private synchronized PartialRead partialRead(KeyRange range, RangeOptions options) {
+    return new PartialRead(range, options, own.copyOf(range));
+  }
+
+  private synchronized RangeResult finishPart(KeyRange range, PartialRead.Merged merged) {
+    unfinished.remove(range);
+    readSet.add(merged.dependsOn());
+    return merged.result();
+  }
+
   private synchronized List<Bytes> updatedIn(KeyRange range) {
     return updates.tailMap(range.start()).keySet().stream()
         .takeWhile(range::contains)
@@ -167,8 +203,10 @@ final class LiveTransaction implements Transaction {
   }
 
   private synchronized void evaluateAll(KeyRange range, List<KeyValue> below) {
+    Map<Bytes, KeyValue> stored = new HashMap<>();
+    below.forEach(kv -> stored.put(kv.key(), kv));
     for (Bytes key : updatedIn(range)) {
-      evaluate(key, below.stream().filter(kv -> kv.key().equals(key)).findFirst());
+      evaluate(key, Optional.ofNullable(stored.get(key)));
     }
   }
 
@@ -332,11 +370,13 @@ final class LiveTransaction implements Transaction {
     synchronized (this) {
       checkOpen();
       over = true;
+      readSet.addAll(unfinished);
+      ReadSet known = new ReadSet(seen);
       changes.forEach((key, write) -> {
         List<TxnOp> pending = updates.getOrDefault(key, List.of());
         if (pending.size() > 1
             || pending.stream().anyMatch(TxnRules::keepsDeadline)
-            || (!blind && write.isDeletion() && !isKnown(key))) {
+            || (!blind && write.isDeletion() && !known.contains(key))) {
           needed.add(key);
         }
       });
@@ -345,15 +385,12 @@ final class LiveTransaction implements Transaction {
     return ParallelReads.of(needed, this::read).thenApply(done -> work(blind));
   }
 
-  private boolean isKnown(Bytes key) {
-    return seen.stream().anyMatch(range -> range.contains(key));
-  }
-
   private synchronized Work work(boolean blind) {
     ReadSet read = new ReadSet(readSet);
+    ReadSet known = new ReadSet(seen);
     List<KeyWrite> writes = new ArrayList<>();
     changes.forEach((key, write) -> {
-      if (!write.isDeletion() || state.find(key).isPresent() || !isKnown(key)) {
+      if (!write.isDeletion() || state.find(key).isPresent() || !known.contains(key)) {
         writes.add((blind && !read.contains(key) ? write.asBlind() : write).at(writes.size()));
       }
     });

@@ -6,6 +6,7 @@ import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,6 +34,11 @@ final class OwnWrites {
   /** Returns the written value; empty if the key was deleted or not written. */
   Optional<KeyValue> find(Bytes key) {
     return written.getOrDefault(key, Optional.empty());
+  }
+
+  /** Returns a copy of the writes in a range. An empty value marks a deleted key. */
+  Map<Bytes, Optional<KeyValue>> copyOf(KeyRange range) {
+    return new TreeMap<>(inside(range));
   }
 
   boolean touch(KeyRange range) {

@@ -7,12 +7,14 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,6 +45,12 @@ record StartReads(
       }
       return found.kvs();
     });
+  }
+
+  /** Reads a key without its value at the start revision. */
+  CompletableFuture<Optional<KeyValue>> withoutValue(Bytes key) {
+    return at(KeyRange.single(key), RangeOptions.DEFAULT.withKeysOnly().withoutCount())
+        .thenApply(found -> found.kvs().stream().findFirst());
   }
 
   /** Reads a range at the start revision. */

@@ -36,8 +36,9 @@ public interface Transaction {
   }
 
   /**
-   * Reads keys of a range. The transaction conflicts with every later put or delete in the whole
-   * range.
+   * Reads keys of a range. The transaction conflicts with every later put or delete in the range.
+   * In key order with a limit and {@linkplain RangeOptions#withoutCount without a count}, that
+   * range ends at the first key beyond the limit.
    */
   CompletableFuture<RangeResult> range(KeyRange range, RangeOptions options);
 

@@ -1,5 +1,6 @@
 package io.quorate.client.typed;
 
+import io.quorate.client.TxnOp;
 import io.quorate.client.txn.BlockingTransaction;
 import java.time.Duration;
 import java.util.List;
@@ -38,9 +39,33 @@ public final class TypedTransaction<K, V> {
     return transaction.range(layout.range(from, to)).stream().map(layout::entry).toList();
   }
 
+  /** Same as {@link #range(Object, Object)}, for the first entries up to a limit of at least 1. */
+  public List<Entry<K, V>> range(K from, K to, int limit) {
+    return scan(Scan.range(from, to).withLimit(limit));
+  }
+
   /** Returns the entries whose keys start with a text or with the elements of a tuple. */
   public List<Entry<K, V>> startingWith(K key) {
     return transaction.range(layout.startingWith(key)).stream()
+        .map(layout::entry)
+        .toList();
+  }
+
+  /** Same as {@link #startingWith(Object)}, for the first entries up to a limit of at least 1. */
+  public List<Entry<K, V>> startingWith(K key, int limit) {
+    return scan(Scan.startingWith(key).withLimit(limit));
+  }
+
+  /**
+   * Returns the entries of a scan up to its limit, in its order. Changes after the first key beyond
+   * the limit cause no conflict.
+   *
+   * @throws IllegalArgumentException if the scan continues at the revision of an earlier page; use
+   *     {@link Scan#atNewestRevision}
+   */
+  public List<Entry<K, V>> scan(Scan<K> scan) {
+    TxnOp.Range read = scan.read(layout);
+    return transaction.range(read.range(), read.options()).stream()
         .map(layout::entry)
         .toList();
   }

@@ -11,6 +11,7 @@ import io.quorate.client.PutOptions;
 import io.quorate.client.PutResult;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
@@ -107,6 +108,12 @@ public final class Messages {
           });
     }
     return request;
+  }
+
+  /** Same as {@link #range}, for a caller that continues after a page in either key order. */
+  public static RangeRequest.Builder page(KeyRange range, RangeOptions options) {
+    return range(range, options)
+        .setReversePages(options.target() == SortTarget.KEY && !options.inKeyOrder());
   }
 
   public static TxnRequest txn(Txn txn) {

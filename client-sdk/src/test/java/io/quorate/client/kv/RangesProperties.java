@@ -1,6 +1,7 @@
 package io.quorate.client.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
@@ -72,13 +73,19 @@ class RangesProperties {
     RangeResponse expected =
         cluster.keyspace().range(Messages.range(range, options).build(), at, Integer.MAX_VALUE);
     assertThat(actual).isEqualTo(Messages.result(at, expected));
+    if (!options.countOnly()) {
+      assertThat(client.blocking().range(range, options.withoutCount()))
+          .isEqualTo(new RangeResult(at, actual.kvs(), actual.more(), 0));
+    }
   }
 
   @Seeds(50)
   void pagesAndIteratorsBringEveryKeyOnce(long seed) {
     Random random = new Random(seed);
     KeyRange range = randomRange(random);
-    RangeOptions options = RangeOptions.DEFAULT.withLimit(random.nextInt(3) * 20L);
+    RangeOptions options = RangeOptions.DEFAULT
+        .withLimit(random.nextInt(3) * 20L)
+        .sortedBy(SortTarget.KEY, randomOrder(random));
     List<KeyValue> expected = client.blocking().range(range, options).kvs();
     List<KeyValue> iterated = new ArrayList<>();
     client.blocking().iterate(range, options).forEachRemaining(iterated::add);
@@ -94,13 +101,59 @@ class RangesProperties {
     assertThat(paged).isEqualTo(expected);
   }
 
+  @Seeds(300)
+  void aLimitInATransactionGivesTheStartOfTheWholeRange(long seed) {
+    Random random = new Random(seed);
+    KeyRange range = randomRange(random);
+    RangeOptions counted = randomOptions(random)
+        .at(0)
+        .sortedBy(SortTarget.KEY, randomOrder(random))
+        .withLimit(1 + random.nextInt(12));
+    RangeOptions options =
+        counted.countOnly() || random.nextBoolean() ? counted : counted.withoutCount();
+    RuntimeException rollback = new IllegalStateException("the keys stay for the next seed");
+    assertThatThrownBy(() -> client
+            .transact(tx -> {
+              for (int i = random.nextInt(40); i > 0; i--) {
+                switch (random.nextInt(4)) {
+                  case 0 -> tx.put(randomKey(random), randomKey(random));
+                  case 1 -> tx.add(randomKey(random).next(), i);
+                  default -> tx.delete(randomKey(random));
+                }
+              }
+              return tx.range(range, options)
+                  .thenCompose(part -> tx.range(range).thenApply(whole -> {
+                    assertThat(part).isEqualTo(select(whole, options));
+                    throw rollback;
+                  }));
+            })
+            .join())
+        .cause()
+        .isSameAs(rollback);
+  }
+
+  private static RangeResult select(RangeResult whole, RangeOptions options) {
+    List<KeyValue> matches = whole.kvs().stream()
+        .filter(kv -> !options.countOnly() && options.filter().accepts(kv))
+        .map(kv -> options.keysOnly() ? kv.withoutValue() : kv)
+        .sorted(options.comparator())
+        .toList();
+    return new RangeResult(
+        whole.revision(),
+        matches.stream().limit(options.limit()).toList(),
+        matches.size() > options.limit(),
+        options.count() ? whole.count() : 0);
+  }
+
+  private static SortOrder randomOrder(Random random) {
+    return random.nextBoolean() ? SortOrder.ASCENDING : SortOrder.DESCENDING;
+  }
+
   private static RangeOptions randomOptions(Random random) {
     RangeOptions options = RangeOptions.DEFAULT
         .withLimit(random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(40))
         .at(random.nextInt(3) == 0 ? 1 + random.nextInt(120) : 0)
-        .sortedBy(
-            SORT_TARGETS.get(random.nextInt(SORT_TARGETS.size())),
-            random.nextBoolean() ? SortOrder.ASCENDING : SortOrder.DESCENDING);
+        .sortedBy(SORT_TARGETS.get(random.nextInt(SORT_TARGETS.size())), randomOrder(random));
     if (random.nextInt(4) == 0) {
       options = options.withKeysOnly();
     }

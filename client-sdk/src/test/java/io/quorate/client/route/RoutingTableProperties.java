@@ -116,7 +116,8 @@ class RoutingTableProperties {
       at = piece.range().end();
       last = piece;
     }
-    assertThat(last).isNotNull();
+    assertThat(last).isEqualTo(table.last(range));
+    assertThat(table.first(range)).isEqualTo(table.split(range).get(0));
     assertThat(at).isEqualTo(range.end());
   }
 }

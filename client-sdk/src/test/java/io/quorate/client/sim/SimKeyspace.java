@@ -119,7 +119,8 @@ public final class SimKeyspace {
       return response.build();
     }
     int limit = request.getLimit() == 0 ? Integer.MAX_VALUE : (int) request.getLimit();
-    if (request.getSortOrderValue() == 0 && request.getSortTargetValue() == 0) {
+    if ((request.getSortOrderValue() == 0 || request.getReversePages())
+        && request.getSortTargetValue() == 0) {
       limit = Math.min(limit, pageKeys);
     }
     response.setMore(kept.size() > limit);

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.client.KeyValue;
+import io.quorate.client.SortOrder;
 import io.quorate.datamove.model.Request.Delete;
 import io.quorate.datamove.model.Request.Found;
 import io.quorate.datamove.model.Request.Put;
@@ -15,6 +16,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.ResponseOp;
@@ -102,6 +104,10 @@ record EtcdDriver(Channel channel) implements Driver {
           .getRequestRangeBuilder()
           .setKey(read.range().start().toByteString())
           .setRangeEnd(end(read.range()))
+          .setSortOrder(
+              read.order() == SortOrder.ASCENDING
+                  ? RangeRequest.SortOrder.NONE
+                  : RangeRequest.SortOrder.DESCEND)
           .setLimit(read.limit());
     }
     return operation.build();

@@ -11,6 +11,7 @@ import io.quorate.client.OperationKind;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RequestOptions;
+import io.quorate.client.SortOrder;
 import io.quorate.datamove.model.Request.Add;
 import io.quorate.datamove.model.Request.Append;
 import io.quorate.datamove.model.Request.Condition;
@@ -63,6 +64,7 @@ final class EveryOperation {
       action(kind).run();
       assertThat(executed).contains(kind);
     }
+    send(new Read(Requests.ALL, 0, SortOrder.DESCENDING));
     send(new Delete(KeyRange.single(EXPIRING)));
   }
 

@@ -5,23 +5,38 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.Committed;
 import io.quorate.datamove.model.Request.Add;
+import io.quorate.datamove.model.Request.Found;
 import io.quorate.datamove.model.Request.Put;
+import io.quorate.datamove.model.Request.Read;
 import io.quorate.datamove.model.Request.Response;
 import io.quorate.datamove.model.Request.Step;
 import io.quorate.model.Bytes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Sends requests by {@code transact}: the client reads, decides and writes. */
 record InteractiveDriver(BlockingClient client) implements Driver {
   @Override
   public boolean supports(Request request) {
-    return request
-            .steps()
-            .allMatch(
-                step -> step instanceof Add || (step instanceof Put put && put.ttlMillis() == 0))
-        && !request.success().isEmpty()
-        && (request.condition().isEmpty() || !request.failure().isEmpty());
+    return supports(request.success())
+        && (request.condition().isEmpty() || supports(request.failure()));
+  }
+
+  /** A branch must write. It must not read its own writes, which have no revisions yet. */
+  private static boolean supports(List<Step> branch) {
+    List<Bytes> written = new ArrayList<>();
+    for (Step step : branch) {
+      if (step instanceof Add add) {
+        written.add(add.key());
+      } else if (step instanceof Put put && put.ttlMillis() == 0) {
+        written.add(put.key());
+      } else if (!(step instanceof Read read)
+          || written.stream().anyMatch(read.range()::contains)) {
+        return false;
+      }
+    }
+    return !written.isEmpty();
   }
 
   @Override
@@ -47,6 +62,13 @@ record InteractiveDriver(BlockingClient client) implements Driver {
           + txn.get(add.key()).map(kv -> Long.parseLong(kv.value().toUtf8())).orElse(0L);
       txn.put(add.key(), Bytes.utf8(Long.toString(sum)));
       return sum;
+    }
+    if (step instanceof Read read) {
+      return new Found(
+          txn.range(read.range(), read.options()).stream()
+              .map(Keyspace::withoutTtl)
+              .toList(),
+          txn.range(read.range()).size());
     }
     Put put = (Put) step;
     long previous = txn.get(put.key()).map(KeyValue::modRevision).orElse(0L);

@@ -1,6 +1,7 @@
 package io.quorate.datamove.model;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.SortOrder;
 import io.quorate.datamove.model.Request.Add;
 import io.quorate.datamove.model.Request.Append;
 import io.quorate.datamove.model.Request.Delete;
@@ -111,9 +112,10 @@ final class Keyspace {
     TreeMap<Bytes, KeyValue> seen = new TreeMap<>();
     range(read.range(), before).forEach(kv -> seen.put(kv.key(), kv));
     seen.putAll(changes);
-    List<KeyValue> all = seen.values().stream()
-        .filter(kv -> kv.version() > 0 && read.range().contains(kv.key()))
-        .toList();
+    List<KeyValue> all = (read.order() == SortOrder.ASCENDING ? seen : seen.descendingMap())
+        .values().stream()
+            .filter(kv -> kv.version() > 0 && read.range().contains(kv.key()))
+            .toList();
     return new Found(
         all.stream()
             .limit(read.limit() == 0 ? all.size() : read.limit())

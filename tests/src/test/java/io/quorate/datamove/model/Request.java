@@ -1,6 +1,9 @@
 package io.quorate.datamove.model;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
@@ -33,7 +36,15 @@ record Request(Optional<Condition> condition, List<Step> success, List<Step> fai
   record Delete(KeyRange range) implements Step {}
 
   /** @param limit 0 for all keys */
-  record Read(KeyRange range, int limit) implements Step {}
+  record Read(KeyRange range, int limit, SortOrder order) implements Step {
+    Read(KeyRange range, int limit) {
+      this(range, limit, SortOrder.ASCENDING);
+    }
+
+    RangeOptions options() {
+      return RangeOptions.DEFAULT.withLimit(limit).sortedBy(SortTarget.KEY, order);
+    }
+  }
 
   /** The result of a {@link Read}. */
   record Found(List<KeyValue> kvs, long count) {}

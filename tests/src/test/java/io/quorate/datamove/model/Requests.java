@@ -1,5 +1,6 @@
 package io.quorate.datamove.model;
 
+import io.quorate.client.SortOrder;
 import io.quorate.datamove.model.Request.Add;
 import io.quorate.datamove.model.Request.Append;
 import io.quorate.datamove.model.Request.Condition;
@@ -60,6 +61,10 @@ final class Requests {
     return KeyRange.of(key(from), key(from + 1 + random.nextInt(30)));
   }
 
+  SortOrder anyOrder() {
+    return random.nextBoolean() ? SortOrder.ASCENDING : SortOrder.DESCENDING;
+  }
+
   Request next() {
     if (has(Feature.TRANSACTIONS, 4)) {
       Optional<Condition> condition = random.nextBoolean()
@@ -93,7 +98,7 @@ final class Requests {
 
   private Step step(int from, int keys) {
     if (random.nextInt(5) == 0) {
-      return new Read(anyRange(), random.nextInt(3) * 4);
+      return new Read(anyRange(), random.nextInt(3) * 4, anyOrder());
     }
     if (has(Feature.DELETIONS, 6)) {
       return new Delete(

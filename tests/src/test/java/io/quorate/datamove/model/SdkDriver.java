@@ -13,7 +13,6 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.PutOptions;
 import io.quorate.client.PutResult;
 import io.quorate.client.QuorateException;
-import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.TxnBuilder;
 import io.quorate.client.TxnOp;
@@ -80,8 +79,7 @@ record SdkDriver(BlockingClient client) implements Driver {
       return client.deleteRange(delete.range(), DeleteOptions.DEFAULT.withTimeout(timeout));
     }
     Read read = (Read) step;
-    return client.range(
-        read.range(), RangeOptions.DEFAULT.withLimit(read.limit()).withTimeout(timeout));
+    return client.range(read.range(), read.options().withTimeout(timeout));
   }
 
   private static PutOptions options(Put put) {
@@ -116,7 +114,7 @@ record SdkDriver(BlockingClient client) implements Driver {
       return TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
     }
     Read read = (Read) step;
-    return TxnOp.range(read.range(), RangeOptions.DEFAULT.withLimit(read.limit()));
+    return TxnOp.range(read.range(), read.options());
   }
 
   static Object result(OpResult result) {

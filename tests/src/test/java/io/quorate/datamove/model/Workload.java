@@ -10,7 +10,13 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.SortOrder;
 import io.quorate.client.lease.LeaseStatus;
+import io.quorate.client.typed.Codecs;
+import io.quorate.client.typed.Entry;
+import io.quorate.client.typed.Page;
+import io.quorate.client.typed.Scan;
+import io.quorate.client.typed.TypedView;
 import io.quorate.datamove.Background;
 import io.quorate.datamove.model.Request.Delete;
 import io.quorate.datamove.model.Request.Put;
@@ -20,6 +26,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RequestLimits;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +112,8 @@ final class Workload {
       changeLease(random);
     } else if (choice < 23 && run.has(Feature.LEASES)) {
       listLease(leases.get(random.nextInt(leases.length())));
+    } else if (choice >= 97) {
+      readPages(requests.anyRange(), requests.anyOrder(), 1 + random.nextInt(8));
     } else {
       boolean hurried = run.has(Feature.SHORT_TIMEOUTS) && random.nextInt(8) == 0;
       Request request = requests.next();
@@ -169,6 +179,33 @@ final class Workload {
   void readPast(KeyRange range, long revision) {
     RangeResult found = client.range(range, RangeOptions.DEFAULT.at(revision));
     observe("range", range, revision, found);
+  }
+
+  /** Reads a range by page tokens, and then by an iterator at the same revision. */
+  private void readPages(KeyRange range, SortOrder order, int pageKeys) {
+    TypedView<Bytes, Bytes> view =
+        TypedView.of(run.cluster().client(), Bytes.EMPTY, Codecs.BYTES, Codecs.BYTES);
+    Scan<Bytes> ascending = Scan.range(range.start(), range.end()).withLimit(pageKeys);
+    Scan<Bytes> scan = order == SortOrder.ASCENDING ? ascending : ascending.descending();
+    Page<Bytes, Bytes> page = view.page(scan);
+    long revision = page.revision();
+    List<Entry<Bytes, Bytes>> paged = new ArrayList<>(page.entries());
+    while (page.nextToken().isPresent()) {
+      page = view.page(scan.after(page.nextToken().get()));
+      paged.addAll(page.entries());
+    }
+    List<KeyValue> iterated = new ArrayList<>();
+    client
+        .iterate(range, new Request.Read(range, 0, order).options().at(revision))
+        .forEachRemaining(iterated::add);
+    history.observe(order + " pages of " + range + " at revision " + revision, model -> {
+      List<KeyValue> expected = new ArrayList<>(model.range(range, revision));
+      if (order == SortOrder.DESCENDING) {
+        Collections.reverse(expected);
+      }
+      Differences.assertNone(paged.stream().map(Entry::stored).toList(), expected);
+      Differences.assertNone(iterated, expected);
+    });
   }
 
   /**

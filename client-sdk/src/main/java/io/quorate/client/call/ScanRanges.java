@@ -1,0 +1,33 @@
+package io.quorate.client.call;
+
+import io.quorate.client.SortOrder;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+
+/** Divides a range at the position of a scan in ascending or descending key order. Pure. */
+public final class ScanRanges {
+  /** An empty end would mean "no end". */
+  private static final KeyRange NOTHING = KeyRange.of(Bytes.EMPTY.next(), Bytes.EMPTY.next());
+
+  private ScanRanges() {}
+
+  /** Returns the part of the range that a scan reads after one of its keys. */
+  public static KeyRange after(KeyRange range, Bytes key, SortOrder order) {
+    return after(range, KeyRange.single(key), order);
+  }
+
+  /** Returns the part of the range that a scan reads after another part. */
+  public static KeyRange after(KeyRange range, KeyRange part, SortOrder order) {
+    if (order == SortOrder.ASCENDING) {
+      return part.isUnbounded() ? NOTHING : KeyRange.of(part.end(), range.end());
+    }
+    return part.start().isEmpty() ? NOTHING : KeyRange.of(range.start(), part.start());
+  }
+
+  /** Returns the part of the range that a scan has read when it returns one of its keys. */
+  public static KeyRange through(KeyRange range, Bytes key, SortOrder order) {
+    return order == SortOrder.ASCENDING
+        ? KeyRange.of(range.start(), key.next())
+        : KeyRange.of(key, range.end());
+  }
+}
