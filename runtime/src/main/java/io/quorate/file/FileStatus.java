@@ -24,6 +24,15 @@ public final class FileStatus {
     return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
   }
 
+  /** Returns the size of a file; 0 if it does not exist, as when it was deleted after a listing. */
+  public static long sizeOrZero(Path file) throws IOException {
+    try {
+      return Files.size(file);
+    } catch (NoSuchFileException missing) {
+      return 0;
+    }
+  }
+
   private static Optional<BasicFileAttributes> attributes(Path path) {
     try {
       return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));

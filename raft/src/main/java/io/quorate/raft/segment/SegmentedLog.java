@@ -1,5 +1,6 @@
 package io.quorate.raft.segment;
 
+import io.quorate.file.FileStatus;
 import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -456,7 +457,7 @@ public final class SegmentedLog implements AutoCloseable {
   public long diskBytes() throws IOException {
     long bytes = 0;
     for (Path file : list(directory, "")) {
-      bytes += Files.size(file);
+      bytes += FileStatus.sizeOrZero(file);
     }
     return bytes;
   }

@@ -1,11 +1,11 @@
 package io.quorate.raft.storage;
 
 import io.quorate.api.Internal;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -29,7 +29,7 @@ public record DiskUse(long files, long live) {
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(directory, file -> !file.toString().endsWith(".sst"))) {
       for (Path file : files) {
-        others += sizeIfThere(file);
+        others += FileStatus.sizeOrZero(file);
       }
     } catch (DirectoryIteratorException unreadable) {
       throw unreadable.getCause();
@@ -39,13 +39,5 @@ public record DiskUse(long files, long live) {
 
   DiskUse plus(long bytes) {
     return new DiskUse(files + bytes, live + bytes);
-  }
-
-  private static long sizeIfThere(Path file) throws IOException {
-    try {
-      return Files.size(file);
-    } catch (NoSuchFileException missing) {
-      return 0;
-    }
   }
 }

@@ -83,7 +83,11 @@ class SegmentedLogTest {
       for (long index = 1; index <= ENTRIES; index++) {
         append(log, entries, index, index);
       }
+      // Like a segment that is deleted during the measurement, the link is listed and has no size.
+      Path vanished =
+          Files.createSymbolicLink(directory.resolve("link"), directory.resolve("none"));
       assertThat(log.diskBytes()).isLessThanOrEqualTo(log.segments() * (8L << 10));
+      Files.delete(vanished);
       assertWhole(log);
     }
     try (SegmentedLog log = open(path, 0)) {
