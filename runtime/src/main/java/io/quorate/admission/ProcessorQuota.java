@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
@@ -22,18 +24,27 @@ public record ProcessorQuota(Path root) {
   private static final String GROUPS = "sys/fs/cgroup";
 
   /** Returns the lowest quota of the group and its parents, in processors; empty without one. */
-  OptionalDouble processors() {
+  public OptionalDouble processors() {
     try {
       List<OptionalDouble> quotas = new ArrayList<>();
-      for (Path group = statistics().map(Path::getParent).orElse(null);
-          group != null && group.startsWith(root.resolve(GROUPS));
-          group = group.getParent()) {
+      for (Path group : groups()) {
         quotas.add(processors(group));
       }
       return quotas.stream().flatMapToDouble(OptionalDouble::stream).min();
     } catch (IOException | NumberFormatException e) {
       return OptionalDouble.empty();
     }
+  }
+
+  /** Returns the group of this process and those of its parents that it can see. */
+  private List<Path> groups() throws IOException {
+    List<Path> groups = new ArrayList<>();
+    for (Path group = statistics().map(Path::getParent).orElse(null);
+        group != null && group.startsWith(root.resolve(GROUPS));
+        group = group.getParent()) {
+      groups.add(group);
+    }
+    return groups;
   }
 
   /** Returns the two values in microseconds; none if the group has no such files. */
@@ -70,25 +81,34 @@ public record ProcessorQuota(Path root) {
     }
   }
 
-  /** Returns nothing if the system does not say. */
-  public Optional<Throttling> throttling() {
+  /**
+   * Returns the throttling of the group and its parents, as far as the system reports it. Linux
+   * counts a period only in the group whose quota has stopped the process.
+   */
+  public Map<Path, Throttling> throttlingByGroup() {
     try {
-      Optional<Path> file = statistics();
-      if (file.isEmpty()) {
-        return Optional.empty();
+      Map<Path, Throttling> byGroup = new HashMap<>();
+      for (Path group : groups()) {
+        throttling(group).ifPresent(periods -> byGroup.put(group, periods));
       }
-      List<String> quotaAndPeriod = quotaAndPeriod(file.get().resolveSibling(""));
-      for (String line : Files.readAllLines(file.get())) {
+      return byGroup;
+    } catch (IOException | NumberFormatException e) {
+      return Map.of();
+    }
+  }
+
+  private static Optional<Throttling> throttling(Path group) throws IOException {
+    List<String> quotaAndPeriod = quotaAndPeriod(group);
+    if (quotaAndPeriod.size() == 2) {
+      for (String line : Files.readAllLines(group.resolve("cpu.stat"))) {
         String[] words = line.split(" ", -1);
-        if (words.length == 2 && words[0].equals("nr_throttled") && quotaAndPeriod.size() == 2) {
+        if (words.length == 2 && words[0].equals("nr_throttled")) {
           return Optional.of(new Throttling(
               Long.parseLong(words[1]), Long.parseLong(quotaAndPeriod.get(1)) / 1e6));
         }
       }
-      return Optional.empty();
-    } catch (IOException | NumberFormatException e) {
-      return Optional.empty();
     }
+    return Optional.empty();
   }
 
   /** Looks the group up each time, since a running process can be moved to another one. */

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.admission.ProcessorQuota;
 import io.quorate.proto.StoreStats;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
 
@@ -28,7 +28,7 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
 
   private long measuredNanos = System.nanoTime();
   private double delaySeconds;
-  private Optional<ProcessorQuota.Throttling> throttling;
+  private Map<Path, ProcessorQuota.Throttling> throttling;
 
   public SaturationReport(MeterRegistry metrics, IdleProcessors processors) {
     this(metrics, processors, new ProcessorQuota(Path.of("/")));
@@ -36,7 +36,7 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
 
   SaturationReport(MeterRegistry metrics, IdleProcessors processors, ProcessorQuota quota) {
     this.quota = quota;
-    this.throttling = quota.throttling();
+    this.throttling = quota.throttlingByGroup();
     this.metrics = metrics;
     this.processors = processors;
   }
@@ -69,13 +69,15 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
 
   /** @param idle processors of the machine */
   void measureProcessor(double seconds, OptionalDouble idle) {
-    Optional<ProcessorQuota.Throttling> before = throttling;
-    throttling = quota.throttling();
+    Map<Path, ProcessorQuota.Throttling> before = throttling;
+    throttling = quota.throttlingByGroup();
     // The time for which Linux stops the process would not do: short bursts cause much of it,
     // although most of the quota is unused.
-    double quotaUsed = before.isPresent() && throttling.isPresent()
-        ? throttling.get().secondsSince(before.get()) / seconds
-        : 0;
+    double quotaUsed = 0;
+    for (Map.Entry<Path, ProcessorQuota.Throttling> group : throttling.entrySet()) {
+      ProcessorQuota.Throttling earlier = before.getOrDefault(group.getKey(), group.getValue());
+      quotaUsed = Math.max(quotaUsed, group.getValue().secondsSince(earlier) / seconds);
+    }
     processors.setQuotaUsed(quotaUsed);
     if (idle.isPresent()) {
       double used =

@@ -23,24 +23,24 @@ class SaturationTest {
   @Test
   void theThrottledPeriodsAreReadFromBothVersionsOfControlGroups() throws IOException {
     ProcessorQuota quota = new ProcessorQuota(root);
-    assertThat(quota.throttling()).isEmpty();
+    assertThat(quota.throttlingByGroup()).isEmpty();
 
     write("proc/self/cgroup", "0::/pod/store\n");
     write("sys/fs/cgroup/cpu.stat", "usage_usec 9\nnr_throttled 3\n");
-    assertThat(quota.throttling()).as("the period is unknown").isEmpty();
+    assertThat(quota.throttlingByGroup()).as("the period is unknown").isEmpty();
     write("sys/fs/cgroup/cpu.max", "50000 100000\n");
-    assertThat(quota.throttling())
+    assertThat(quota.throttlingByGroup())
         .as("a container sees its group at the top")
-        .hasValue(new ProcessorQuota.Throttling(3, 0.1));
+        .containsValue(new ProcessorQuota.Throttling(3, 0.1));
     write("sys/fs/cgroup/pod/store/cpu.stat", "nr_throttled 5\nthrottled_usec 9\n");
     write("sys/fs/cgroup/pod/store/cpu.max", "max 500000\n");
-    assertThat(quota.throttling()).hasValue(new ProcessorQuota.Throttling(5, 0.5));
+    assertThat(quota.throttlingByGroup()).containsValue(new ProcessorQuota.Throttling(5, 0.5));
 
     write("proc/self/cgroup", "0::/\n3:cpuset:/other\n1:cpu,cpuacct:/store\n");
     write("sys/fs/cgroup/cpu/store/cpu.stat", "nr_throttled 7\nthrottled_time 9\n");
     write("sys/fs/cgroup/cpu/store/cpu.cfs_quota_us", "1000\n");
     write("sys/fs/cgroup/cpu/store/cpu.cfs_period_us", "20000\n");
-    assertThat(quota.throttling()).hasValue(new ProcessorQuota.Throttling(7, 0.02));
+    assertThat(quota.throttlingByGroup()).containsValue(new ProcessorQuota.Throttling(7, 0.02));
   }
 
   @Test
@@ -59,6 +59,35 @@ class SaturationTest {
     throttle(report, 50);
     assertThat(processors.isBusy()).isFalse();
     assertThat(report.processorWait()).isEqualTo(1);
+  }
+
+  @Test
+  void theQuotaOfAnEnclosingGroupSaturatesTheStore() throws IOException {
+    SaturationReport report = underQuota(new IdleProcessors());
+    write("proc/self/cgroup", "0::/store\n");
+    write("sys/fs/cgroup/store/cpu.max", "max 100000\n");
+    write("sys/fs/cgroup/store/cpu.stat", "nr_throttled 0\n");
+    throttle(report, 95);
+    assertThat(report.processorWait()).isBetween(740, 760);
+  }
+
+  @Test
+  void neighboursAndStolenTimeCountOnTheAllowedProcessors() throws IOException {
+    assertThat(ProcessorTimes.read(root)).isEmpty();
+    write("proc/self/status", "Name:\tjava\nCpus_allowed_list:\t0,2-3\n");
+    write("proc/stat", """
+        cpu  200 0 10 130 10 0 0 50 70 0
+        cpu0 100 0 0 0 0 0 0 0 70 0
+        cpu1 0 0 0 100 0 0 0 0 0 0
+        cpu2 50 0 0 0 0 0 0 50 0 0
+        cpu3 50 0 10 30 10 0 0 0 0 0
+        ctxt 7
+        """);
+    ProcessorTimes times = ProcessorTimes.read(root).orElseThrow();
+
+    assertThat(times.idleSince(new ProcessorTimes(3, 0, 0))).hasValue(0.4);
+    assertThat(times.idleSince(new ProcessorTimes(4, 0, 0))).isEmpty();
+    assertThat(times.idleSince(times)).isEmpty();
   }
 
   private SaturationReport underQuota(IdleProcessors processors) throws IOException {
