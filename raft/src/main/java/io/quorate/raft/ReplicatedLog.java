@@ -40,7 +40,16 @@ public interface ReplicatedLog<R> {
    * @hidden
    */
   default boolean shouldDelayProposals() {
-    return false;
+    return proposalDelay().isPresent();
+  }
+
+  /**
+   * Returns why proposals {@linkplain #shouldDelayProposals should wait}; empty if they need not.
+   *
+   * @hidden
+   */
+  default Optional<WriteDelay> proposalDelay() {
+    return Optional.empty();
   }
 
   /** Returns the progress of the other replicas; empty unless this replica is the leader. */

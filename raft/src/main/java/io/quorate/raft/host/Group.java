@@ -200,6 +200,11 @@ final class Group implements GroupMachine.Events {
   @Override
   public void applied(List<LogEntry> entries) {
     unsynced.onApplied(entries);
+    long bytes = 0;
+    for (LogEntry entry : entries) {
+      bytes += entry.data().length();
+    }
+    followers.catchUp().onApplied(bytes, System.nanoTime());
   }
 
   /**

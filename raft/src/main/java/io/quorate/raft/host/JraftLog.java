@@ -16,6 +16,7 @@ import io.quorate.raft.ReplicaProgress;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.SettledLeader;
 import io.quorate.raft.Witness;
+import io.quorate.raft.WriteDelay;
 import io.quorate.raft.host.election.Participation;
 import io.quorate.raft.host.read.Quorum;
 import java.nio.ByteBuffer;
@@ -79,8 +80,13 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  public boolean shouldDelayProposals() {
-    return group.unsynced().isFull() || group.followers().catchUp().delays(System.nanoTime());
+  public Optional<WriteDelay> proposalDelay() {
+    if (group.unsynced().isFull()) {
+      return Optional.of(WriteDelay.LEADER_DISK);
+    }
+    return group.followers().catchUp().delays(System.nanoTime())
+        ? Optional.of(WriteDelay.LEARNER)
+        : Optional.empty();
   }
 
   @Override

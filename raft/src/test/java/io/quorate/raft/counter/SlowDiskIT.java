@@ -9,6 +9,7 @@ import io.quorate.raft.LogException;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.WriteDelay;
 import io.quorate.raft.storage.StalledSyncs;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +62,7 @@ class SlowDiskIT {
           .isInstanceOfSatisfying(
               LogException.class,
               busy -> assertThat(busy.kind()).isEqualTo(LogException.Kind.BUSY));
-      assertThat(log.shouldDelayProposals()).isTrue();
+      assertThat(log.proposalDelay()).hasValue(WriteDelay.LEADER_DISK);
     }
 
     await().atMost(TIMEOUT).until(() -> !log.shouldDelayProposals());

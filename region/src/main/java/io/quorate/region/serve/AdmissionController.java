@@ -12,6 +12,7 @@ import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.PutRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import io.quorate.raft.WriteDelay;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.Put;
@@ -61,6 +62,9 @@ import java.util.function.Function;
 final class AdmissionController {
   /** Number of waiting reads and writes from which background work gets less time. */
   private static final int LONG_QUEUE = 64;
+
+  /** A request's wait for the region's thread from which background work gets less time. */
+  private static final long LONG_WAIT_NANOS = 5_000_000;
 
   private final RegionContext context;
   private final RegionHostConfig config;
@@ -146,7 +150,9 @@ final class AdmissionController {
     }
     if (RequestKind.of(message).isForeground()) {
       budget.onRequest(now);
-      if (paths.writes().queued() + paths.reads().waiting() >= LONG_QUEUE) {
+      StageTimes times = request.times();
+      if (paths.writes().queued() + paths.reads().waiting() >= LONG_QUEUE
+          || (times != null && times.nanos(StageTimes.Stage.MAILBOX) >= LONG_WAIT_NANOS)) {
         budget.onQueueing(now);
       }
     }
@@ -207,14 +213,16 @@ final class AdmissionController {
     boolean takes(Call call, Command command, Runnable resume);
   }
 
+  private record NamedWait(WriteDelay cause, Wait condition) {}
+
   /** What a write may wait for, in this order. */
-  private final List<Wait> waits = List.of(
-      this::waitsForFeatureLevel,
-      this::waitsForRevision,
-      this::waitsForSizeCheck,
-      this::waitsForThrottle,
-      this::waitsForDeletion,
-      this::waitsForReservation);
+  private final List<NamedWait> waits = List.of(
+      new NamedWait(WriteDelay.PLACEMENT_DRIVER, this::waitsForFeatureLevel),
+      new NamedWait(WriteDelay.PLACEMENT_DRIVER, this::waitsForRevision),
+      new NamedWait(WriteDelay.SIZE_CHECK, this::waitsForSizeCheck),
+      new NamedWait(WriteDelay.COMPACTIONS, this::waitsForThrottle),
+      new NamedWait(WriteDelay.RANGE_DELETION, this::waitsForDeletion),
+      new NamedWait(WriteDelay.RESERVATION, this::waitsForReservation));
 
   /**
    * Takes a write through the waits from the given one on. The checks follow without a pause, so
@@ -223,7 +231,9 @@ final class AdmissionController {
   private void admitWrite(Call call, Command command, int firstWait) {
     for (int i = firstWait; i < waits.size(); i++) {
       int next = i + 1;
-      if (waits.get(i).takes(call, command, () -> admitWrite(call, command, next))) {
+      NamedWait wait = waits.get(i);
+      if (wait.condition().takes(call, command, () -> resumeWrite(call, command, next))) {
+        call.request().setDelay(wait.cause(), context.now());
         return;
       }
     }
@@ -234,6 +244,11 @@ final class AdmissionController {
         && mayLock(call, command)) {
       route(call, command);
     }
+  }
+
+  private void resumeWrite(Call call, Command command, int nextWait) {
+    call.request().setDelay(null, context.now());
+    admitWrite(call, command, nextWait);
   }
 
   private boolean waitsForRevision(Call call, Command command, Runnable resume) {

@@ -10,6 +10,7 @@ import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.WriteDelay;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.command.codec.LogCodec;
@@ -40,8 +41,8 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
   }
 
   @Override
-  public boolean shouldDelayProposals() {
-    return diskBehind;
+  public Optional<WriteDelay> proposalDelay() {
+    return diskBehind ? Optional.of(WriteDelay.LEADER_DISK) : Optional.empty();
   }
 
   void lead() {

@@ -142,9 +142,8 @@ public record EngineDispatch(
                 metrics.record(kind, RequestText.result(response), nanos);
                 load.record(nanos);
                 load.countWrite(request, response);
-                if (times != null) {
-                  slowLog.end(request, times, response);
-                }
+                times.delays(startedAt + nanos).forEach(metrics::recordDelay);
+                slowLog.end(request, times, response);
                 // The stream counts the response from here on.
                 try (reserved) {
                   sink.accept(response);

@@ -6,9 +6,11 @@ import io.micrometer.core.instrument.Timer;
 import io.quorate.proto.OperationStats;
 import io.quorate.proto.RecentRequests;
 import io.quorate.proto.Request;
+import io.quorate.raft.WriteDelay;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,7 @@ public final class RequestMetrics {
   }
 
   private final MeterRegistry registry;
+  private final Map<WriteDelay, Timer> delays = new EnumMap<>(WriteDelay.class);
   private final Map<Request.BodyCase, Operation> operations = new ConcurrentHashMap<>();
 
   /** The starts of the slices, and the end of the last one. */
@@ -86,6 +89,14 @@ public final class RequestMetrics {
 
   RequestMetrics(MeterRegistry registry, long nowNanos) {
     this.registry = registry;
+    for (WriteDelay cause : WriteDelay.values()) {
+      delays.put(
+          cause,
+          Timer.builder("quorate.store.write.delay")
+              .description("time for which regions have held writes back, by cause")
+              .tag("cause", cause.label())
+              .register(registry));
+    }
     boundaries.add(nowNanos);
   }
 
@@ -151,5 +162,9 @@ public final class RequestMetrics {
         .setP99Micros(all.getValueAtPercentile(99))
         .setMaxMicros(all.getMaxValue())
         .build();
+  }
+
+  void recordDelay(WriteDelay cause, long nanos) {
+    Objects.requireNonNull(delays.get(cause)).record(nanos, TimeUnit.NANOSECONDS);
   }
 }

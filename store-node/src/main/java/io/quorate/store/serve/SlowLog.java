@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,16 +65,15 @@ final class SlowLog {
     return new SlowLog(config.slow(), System::nanoTime, LOG::warn);
   }
 
-  /** For a request that has just come; null if its times do not matter. */
-  @Nullable
+  /** Begins to time a request that has just arrived. */
   StageTimes begin() {
-    return threshold == 0 ? null : new StageTimes(clock.getAsLong());
+    return new StageTimes(clock.getAsLong());
   }
 
   /** The request was answered. */
   void end(Request request, StageTimes times, Response response) {
     long now = clock.getAsLong();
-    if (times.totalNanos(now) < threshold) {
+    if (threshold == 0 || times.totalNanos(now) < threshold) {
       return;
     }
     long unseen = admit(now);
@@ -98,6 +96,10 @@ final class SlowLog {
       }
     }
     line.append(" execution_ms=").append(millis(times.lastNanos(now)));
+    times
+        .delays(now)
+        .forEach((cause, nanos) ->
+            line.append(" delayed_by_").append(cause.label()).append("_ms=").append(millis(nanos)));
     if (unseen > 0) {
       line.append(" suppressed=").append(unseen);
     }

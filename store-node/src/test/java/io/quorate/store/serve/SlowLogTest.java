@@ -10,13 +10,13 @@ import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import io.quorate.raft.WriteDelay;
 import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.call.StageTimes;
 import io.quorate.region.serve.call.StageTimes.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SlowLogTest {
@@ -31,7 +31,7 @@ class SlowLogTest {
   private long now = 5;
 
   private void request(SlowLog log, long queueMillis, long lastMillis) {
-    StageTimes times = Objects.requireNonNull(log.begin());
+    StageTimes times = log.begin();
     RegionRequest request = new RegionRequest(PUT, "", 0, 0, times);
     now += MILLI;
     request.reached(Stage.MAILBOX, now);
@@ -64,8 +64,27 @@ class SlowLogTest {
   }
 
   @Test
-  void logThatIsOffCostsNothing() {
-    assertThat(new SlowLog(Duration.ZERO, () -> now, lines::add).begin()).isNull();
+  void logThatIsOffLogsNothing() {
+    request(new SlowLog(Duration.ZERO, () -> now, lines::add), 20, 2_000);
+    assertThat(lines).isEmpty();
+  }
+
+  @Test
+  void delayedWriteNamesEachCauseAlsoIfItEndsWhileItWaits() {
+    SlowLog log = new SlowLog(Duration.ofMillis(100), () -> now, lines::add);
+    StageTimes times = log.begin();
+    RegionRequest request = new RegionRequest(PUT, "", 0, 0, times);
+    request.setDelay(WriteDelay.COMPACTIONS, now);
+    request.setDelay(WriteDelay.LEARNER, now + 30 * MILLI);
+    request.setDelay(null, now + 40 * MILLI);
+    request.setDelay(WriteDelay.LEARNER, now + 100 * MILLI);
+    now += 200 * MILLI;
+    log.end(PUT, times, DONE);
+
+    assertThat(lines)
+        .singleElement()
+        .asString()
+        .endsWith(" delayed_by_compactions_ms=30 delayed_by_learner_ms=110");
   }
 
   @Test

@@ -18,6 +18,9 @@ public final class CatchUpThrottle {
   /** Share of their former rate that the proposals keep, however slow the learner is. */
   private static final double MIN_SHARE = 0.25;
 
+  /** Bytes per second that the proposals keep in a group that was idle, or has just started. */
+  private static final double MIN_RATE = 64 << 10;
+
   /** Time over which the former rate is averaged. */
   private static final double AVERAGED_SECONDS = 10;
 
@@ -49,18 +52,18 @@ public final class CatchUpThrottle {
   @GuardedBy("this")
   private @Nullable CatchUp catchUp;
 
-  /** Exponential moving average of the proposed bytes per second, as of {@link #proposedAt}. */
+  /** Exponential moving average of the applied bytes per second, as of {@link #appliedAt}. */
   @GuardedBy("this")
-  private double proposedRate;
+  private double appliedRate;
 
   @GuardedBy("this")
-  private long proposedAt;
+  private long appliedAt;
 
   /** Records an entry that was sent to a learner which is far behind. */
   public synchronized void onBacklogSent(int bytes, long now) {
     CatchUp current = current(now);
     if (current == null) {
-      current = new CatchUp(now, MIN_SHARE * proposedRate(now));
+      current = new CatchUp(now, Math.max(MIN_RATE, MIN_SHARE * appliedRate(now)));
       catchUp = current;
     }
     current.sentBytes += bytes;
@@ -72,15 +75,21 @@ public final class CatchUpThrottle {
     catchUp = null;
   }
 
+  /**
+   * Records applied entries. Followers do so too, so a new leader knows the group's former rate.
+   */
+  public synchronized void onApplied(long bytes, long now) {
+    appliedRate = appliedRate(now) + bytes / AVERAGED_SECONDS;
+    appliedAt = now;
+  }
+
   public synchronized void onProposed(int bytes, long now) {
-    proposedRate = proposedRate(now) + bytes / AVERAGED_SECONDS;
-    proposedAt = now;
     CatchUp current = current(now);
     if (current == null || (now - current.startedAt) / SECOND < GRACE_SECONDS) {
       return;
     }
     double learnerRate = current.sentBytes * SECOND / (now - current.startedAt);
-    double rate = Math.max(1, Math.max(current.minRate, LEARNER_SHARE * learnerRate));
+    double rate = Math.max(current.minRate, LEARNER_SHARE * learnerRate);
     current.allowed.setRate(rate, rate * BURST_SECONDS, now);
     current.allowed.take(
         Math.min(bytes, rate * MAX_DELAY_SECONDS + current.allowed.available(now)), now);
@@ -101,9 +110,9 @@ public final class CatchUpThrottle {
   }
 
   @GuardedBy("this")
-  private double proposedRate(long now) {
+  private double appliedRate(long now) {
     // Another thread may have passed a later time.
-    double seconds = Math.max(0, now - proposedAt) / SECOND;
-    return proposedRate * Math.exp(-seconds / AVERAGED_SECONDS);
+    double seconds = Math.max(0, now - appliedAt) / SECOND;
+    return appliedRate * Math.exp(-seconds / AVERAGED_SECONDS);
   }
 }

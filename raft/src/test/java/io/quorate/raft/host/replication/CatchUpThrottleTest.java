@@ -29,6 +29,7 @@ class CatchUpThrottleTest {
       now += STEP_NANOS;
       if (!throttle.delays(now)) {
         throttle.onProposed(ENTRY_BYTES, now);
+        throttle.onApplied(ENTRY_BYTES, now);
         proposed++;
         backlog++;
       }
@@ -73,6 +74,25 @@ class CatchUpThrottleTest {
     downloadSnapshot();
 
     assertThat(run(100, 1)).isBetween(2_400, 2_700);
+  }
+
+  @Test
+  void newLeaderKeepsAQuarterOfTheRateThatItHasAppliedAsAFollower() {
+    for (backlog = 0; backlog < 3_000; backlog++) {
+      now += STEP_NANOS;
+      throttle.onApplied(ENTRY_BYTES, now);
+    }
+    throttle.onBacklogSent(ENTRY_BYTES, now);
+
+    assertThat(run(100, 1)).isBetween(2_400, 2_700);
+  }
+
+  @Test
+  void groupWithoutAFormerRateKeepsAMinimum() {
+    backlog = 3_000;
+    throttle.onBacklogSent(ENTRY_BYTES, now);
+
+    assertThat(run(100, 1)).isBetween(700, 800);
   }
 
   @Test

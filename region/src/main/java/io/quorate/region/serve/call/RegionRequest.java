@@ -2,6 +2,7 @@ package io.quorate.region.serve.call;
 
 import io.quorate.memory.Reservation;
 import io.quorate.proto.Request;
+import io.quorate.raft.WriteDelay;
 import io.quorate.region.command.IdempotencyKey;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,15 @@ public record RegionRequest(
   public void reached(StageTimes.Stage stage, long now) {
     if (times != null) {
       times.reach(stage, now);
+    }
+  }
+
+  /**
+   * Records what holds the write back until the next call or the end of its stage; null: nothing.
+   */
+  public void setDelay(@Nullable WriteDelay cause, long now) {
+    if (times != null) {
+      times.setDelay(cause, now);
     }
   }
 

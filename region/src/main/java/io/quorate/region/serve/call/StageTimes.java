@@ -1,10 +1,14 @@
 package io.quorate.region.serve.call;
 
+import io.quorate.raft.WriteDelay;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Times of the stages of one request, for the slow log. Written by the thread that owns the
- * request, and read after its response.
+ * Times of the stages of one request, for the slow log and metrics. Written by the thread that owns
+ * the request, and read after its response.
  */
 public final class StageTimes {
   /** Ends of stages, in their order; a request passes some of them. */
@@ -30,6 +34,10 @@ public final class StageTimes {
   private final long received;
   private final long[] reached = new long[STAGES];
 
+  private Map<WriteDelay, Long> endedDelays = Map.of();
+  private @Nullable WriteDelay delay;
+  private long delayedSince;
+
   /** @param now nanoseconds, by the region's clock */
   public StageTimes(long now) {
     received = now;
@@ -39,6 +47,24 @@ public final class StageTimes {
   /** A repeated stage, as of a write that got another revision, counts to its last end. */
   void reach(Stage stage, long now) {
     Arrays.fill(reached, stage.position, STAGES, now);
+    setDelay(null, now);
+  }
+
+  void setDelay(@Nullable WriteDelay cause, long now) {
+    endedDelays = delays(now);
+    delay = cause;
+    delayedSince = now;
+  }
+
+  /** Returns the nanoseconds for which each cause has held the write back. */
+  public Map<WriteDelay, Long> delays(long now) {
+    if (delay == null) {
+      return endedDelays;
+    }
+    Map<WriteDelay, Long> delays = new EnumMap<>(WriteDelay.class);
+    delays.putAll(endedDelays);
+    delays.merge(delay, now - delayedSince, Long::sum);
+    return delays;
   }
 
   /** Nanoseconds spent in the stage; 0 if the request did not pass it. */

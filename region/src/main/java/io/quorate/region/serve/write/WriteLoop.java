@@ -4,6 +4,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.WriteDelay;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
@@ -26,6 +27,7 @@ import io.quorate.region.serve.call.WriteQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +67,9 @@ public final class WriteLoop implements WriteQueue {
   private long lastProposed;
   /** Whether {@link #alarm} is set. */
   private boolean alarmed;
+
+  /** What holds the queued writes back; null if they wait only for earlier ones. */
+  private @Nullable WriteDelay delay;
 
   /** @deprecated reads large results on the mailbox; pass a {@link WriteResponder} */
   @Deprecated
@@ -127,6 +132,9 @@ public final class WriteLoop implements WriteQueue {
       call.fail(context.errors().busy("the region's write queue is full"));
       return;
     }
+    if (delay != null) {
+      call.request().setDelay(delay, context.now());
+    }
     queue.addLast(call);
     queuedBytes += call.bytes();
   }
@@ -170,13 +178,20 @@ public final class WriteLoop implements WriteQueue {
         && inFlight.active() < config.maxInFlightEntries()
         && !queue.isEmpty()
         && isWorthAnEntry()
-        && !waitsForMore(now)
-        && !waitsForReplica()) {
+        && !waitsForMore(now)) {
+      Optional<WriteDelay> behind = raft.proposalDelay();
+      if (behind.isPresent()) {
+        // The commands wait here: a refusal by the log would make their clients send them again.
+        setDelay(behind.get(), now);
+        pumpAfter(REPLICA_CHECK_NANOS);
+        return;
+      }
       List<Call> calls = take(now);
       if (!calls.isEmpty()) {
         requestRevisions(calls, now);
       }
     }
+    setDelay(null, now);
   }
 
   /**
@@ -202,15 +217,11 @@ public final class WriteLoop implements WriteQueue {
     return true;
   }
 
-  /**
-   * The commands wait here, since a refusal by the log would make their clients send them again.
-   */
-  private boolean waitsForReplica() {
-    boolean behind = raft.shouldDelayProposals();
-    if (behind) {
-      pumpAfter(REPLICA_CHECK_NANOS);
+  private void setDelay(@Nullable WriteDelay cause, long now) {
+    if (cause != delay) {
+      delay = cause;
+      queue.forEach(call -> call.request().setDelay(cause, now));
     }
-    return behind;
   }
 
   private void pumpAfter(long nanos) {
