@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
  * is their interface to the store. Its tasks run one after another on a mailbox, on threads that
  * all regions of the store share.
  *
- * <p>Thread-safe; does not block, except for {@link #measure}.
+ * <p>Thread-safe; does not block, except for the methods that say so.
  */
 public final class RegionHost implements MergingRegion, WatchedRegion {
 
@@ -322,6 +322,13 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         .measure(maxVersions, new BackgroundPacer(services.background())::pauseIfDue);
   }
 
+  /** Like {@link #measure}, but weighs each key by all its versions. */
+  public KeySizeHistogram measureWithHistory(long maxVersions) {
+    return machine
+        .store()
+        .measureWithHistory(maxVersions, new BackgroundPacer(services.background())::pauseIfDue);
+  }
+
   /** Returns the exact amount of data; empty until the replica is counted. */
   public Optional<RegionCounters> counters() {
     return machine.store().counters();
@@ -557,7 +564,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return lastRevision();
   }
 
-  /** Returns the size of all versions; an estimate from the files until the replica is counted. */
+  /** Returns the size of all versions; an estimate until the replica is counted. */
   public long approximateBytes() {
     return machine.store().approximateBytes();
   }

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
  *
  * @param versions number of scanned versions
  * @param storedBytes total size of these versions
- * @param bytes size of live data: the newest version of each key that exists
+ * @param bytes size of live data: the newest version of each key that exists. A histogram
+ *     {@linkplain Builder#withHistory with history} counts all versions, here and in its marks
  * @param keys number of live keys
  * @param marks keys at roughly equal distances in bytes, ascending; never the first key
  * @param whole whether all data was scanned
@@ -55,6 +56,14 @@ public record KeySizeHistogram(
     private long keys;
     private long distance = 1;
     private long next = 1;
+    private boolean withHistory;
+
+    /** Returns a builder that weighs each key by all its versions. */
+    public static Builder withHistory() {
+      Builder builder = new Builder();
+      builder.withHistory = true;
+      return builder;
+    }
 
     /** Starts a key. The following versions belong to it. */
     public void key(Supplier<Bytes> key, boolean live) {
@@ -91,7 +100,7 @@ public record KeySizeHistogram(
     public void version(long size) {
       versions++;
       storedBytes += size;
-      if (isLive) {
+      if (isLive || withHistory) {
         bytes += size;
         isLive = false;
       }

@@ -13,6 +13,7 @@ import io.quorate.region.storage.column.HeadCheck;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.column.VersionLengths;
 import io.quorate.region.storage.dedupe.DedupeStore;
 import java.util.List;
 import java.util.Optional;
@@ -96,8 +97,8 @@ public final class RegionChecksum implements AutoCloseable {
   /** Compares the replica's counters, if it has any, with a scan. Describes a difference. */
   public Optional<String> wrongCounters() {
     return counters.flatMap(kept -> {
-      RegionCounters scanned = RegionCounters.of(SizeScan.measure(
-          VersionCursor.pinned(store.database(), range, snapshot), Long.MAX_VALUE, () -> {}));
+      RegionCounters scanned = SizeScan.count(
+          VersionLengths.of(VersionCursor.pinned(store.database(), range, snapshot)), () -> {});
       return scanned.equals(kept)
           ? Optional.empty()
           : Optional.of("kept " + kept + ", scanned " + scanned);

@@ -15,7 +15,7 @@ import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.column.NewestReader;
 import io.quorate.region.storage.column.StoredLeases;
-import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.column.VersionLengths;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
@@ -165,10 +165,10 @@ public final class RegionStore {
     counters.discard();
   }
 
-  /** Returns the size of the versions; an estimate from the files until the replica is counted. */
+  /** Returns the size of the versions; an estimate until the replica is counted. */
   public long approximateBytes() {
-    return counters()
-        .map(RegionCounters::bytes)
+    return counters
+        .approximateBytes()
         .orElseGet(() -> store.database().approximateBytes(descriptor().range()));
   }
 
@@ -447,8 +447,17 @@ public final class RegionStore {
 
   /** Same, for a long scan that pauses between versions. */
   public KeySizeHistogram measure(long maxVersions, Runnable afterVersion) {
+    return SizeScan.measure(lengths(), new KeySizeHistogram.Builder(), maxVersions, afterVersion);
+  }
+
+  /** Same, but weighs each key by all its versions. */
+  public KeySizeHistogram measureWithHistory(long maxVersions, Runnable afterVersion) {
     return SizeScan.measure(
-        VersionCursor.uncached(store.database(), descriptor().range()), maxVersions, afterVersion);
+        lengths(), KeySizeHistogram.Builder.withHistory(), maxVersions, afterVersion);
+  }
+
+  VersionLengths lengths() {
+    return VersionLengths.of(store.database(), descriptor().range(), this::gcSafePoint);
   }
 
   /** Returns the stored lease records and registrations of this region. */

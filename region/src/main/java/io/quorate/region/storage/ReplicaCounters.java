@@ -4,12 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.storage.column.StoreDatabase;
-import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.column.VersionLengths;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
 
@@ -35,6 +36,9 @@ final class ReplicaCounters {
 
     /** Set if a split has left this base, until it is known. */
     volatile @Nullable Remainder remainder;
+
+    /** The estimated share of the bytes before a split, for the time until the value is known. */
+    volatile OptionalLong inheritedBytes = OptionalLong.empty();
 
     volatile boolean corrupt;
   }
@@ -105,6 +109,15 @@ final class ReplicaCounters {
     return known == null ? Optional.empty() : Optional.of(known.plus(changes()));
   }
 
+  /** Returns the size of all versions, or its estimate after a split; empty without either. */
+  synchronized OptionalLong approximateBytes() {
+    RegionCounters known = base.value;
+    OptionalLong start = known == null ? base.inheritedBytes : OptionalLong.of(known.bytes());
+    return start.isEmpty()
+        ? start
+        : OptionalLong.of(Math.max(0, start.getAsLong() + changes().bytes()));
+  }
+
   private synchronized RegionCounters changes() {
     return written.minus(removed);
   }
@@ -164,7 +177,8 @@ final class ReplicaCounters {
   }
 
   /**
-   * Called on the parent after the write of a split, before any new region applies an entry.
+   * Called on the parent after the write of a split, while it has its former range, and before any
+   * new region applies an entry.
    *
    * @param complete whether all new regions are on this store
    */
@@ -172,11 +186,30 @@ final class ReplicaCounters {
     long collected = collectedUpTo();
     List<Part> parts =
         children.stream().map(child -> child.counting().asPart(collected)).toList();
+    OptionalLong before = approximateBytes();
+    OptionalLong rest = complete && before.isPresent()
+        ? OptionalLong.of(divide(before.getAsLong(), children))
+        : OptionalLong.empty();
     synchronized (this) {
       Optional<RegionCounters> whole = get().filter(known -> complete);
       restart(null);
+      base.inheritedBytes = rest;
       base.remainder = whole.map(known -> new Remainder(known, parts)).orElse(null);
     }
+  }
+
+  /** Gives the new regions shares in proportion to their records in RocksDB. Returns the rest. */
+  private long divide(long bytes, List<RegionStore> children) {
+    double whole = (double)
+        Math.max(1, store.database().approximateBytes(region.descriptor().range()));
+    long rest = bytes;
+    for (RegionStore child : children) {
+      double share = store.database().approximateBytes(child.descriptor().range()) / whole;
+      long inherited = Math.min(rest, Math.round(share * bytes));
+      child.counting().base().inheritedBytes = OptionalLong.of(inherited);
+      rest -= inherited;
+    }
+    return rest;
   }
 
   private synchronized Part asPart(long collected) {
@@ -265,20 +298,17 @@ final class ReplicaCounters {
   }
 
   private Optional<RegionCounters> scan(Base wanted, Runnable afterVersion) {
-    record Start(VersionCursor versions, RegionCounters changes) {}
+    record Start(VersionLengths versions, RegionCounters changes) {}
     List<Start> started = new ArrayList<>(1);
     DataMark mark = DataMark.of(region);
     region.index().whileUnchanged(mark, () -> {
       if (base().equals(wanted)) {
-        started.add(
-            new Start(VersionCursor.uncached(store.database(), mark.region().range()), changes()));
+        started.add(new Start(region.lengths(), changes()));
       }
     });
     return started.stream()
         .findAny()
-        .map(start -> RegionCounters.of(
-                SizeScan.measure(start.versions(), Long.MAX_VALUE, afterVersion))
-            .minus(start.changes()));
+        .map(start -> SizeScan.count(start.versions(), afterVersion).minus(start.changes()));
   }
 
   private void writeRecords() {
