@@ -26,6 +26,9 @@ public final class Protocol {
    */
   public static final int FEATURE_LEVEL_MAX = 13;
 
+  /** Feature level from which a leader asks the stores of its region to flush before a split. */
+  public static final int SPLIT_PREPARATION = 13;
+
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
 

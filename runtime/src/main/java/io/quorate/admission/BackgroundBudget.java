@@ -3,11 +3,14 @@ package io.quorate.admission;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
 import io.quorate.concurrent.TokenBucket;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Gives all background work of a store half of the time while clients send requests, a third while
- * their requests queue, and all of it otherwise. Under a processor quota, work on threads of its
- * own is also limited by the {@link QuotaShare}. The time is an argument. Thread-safe.
+ * their requests wait, and all of it otherwise. Snapshots, scans and compactions that run together
+ * divide that time equally. Under a processor quota, work on threads of its own is also limited by
+ * the {@link QuotaShare}. The time is an argument. Thread-safe.
  *
  * @hidden
  */
@@ -27,6 +30,15 @@ public final class BackgroundBudget {
 
   /** Clients count as active for this time after a request. */
   private static final long ACTIVE_NANOS = 100_000_000;
+
+  /** A store may keep one thread busy in that time for each so many processors. */
+  private static final int PROCESSORS_PER_THREAD = 4;
+
+  /** The workers that share the time without a {@link BackgroundPacer}. */
+  private enum Worker {
+    TURNS,
+    GARBAGE_COLLECTION
+  }
 
   /** Remembers whether something has happened a moment ago. */
   private static final class Recent {
@@ -57,12 +69,28 @@ public final class BackgroundBudget {
 
   private final QuotaShare share;
 
+  private final int threads;
+
+  /** The workers that share the time, each with the moment from which it counts as finished. */
+  @GuardedBy("this")
+  private final Map<Object, Long> activeUntil = new HashMap<>();
+
+  /** Creates the budget of a small machine. */
   public BackgroundBudget() {
     this(QuotaShare.OF_PROCESS);
   }
 
+  public BackgroundBudget(int processors) {
+    this(QuotaShare.OF_PROCESS, processors);
+  }
+
   BackgroundBudget(QuotaShare share) {
+    this(share, 1);
+  }
+
+  BackgroundBudget(QuotaShare share, int processors) {
     this.share = share;
+    this.threads = Math.max(1, processors / PROCESSORS_PER_THREAD);
   }
 
   /** Returns the size of a step that takes as long as the given one on a whole processor. */
@@ -80,7 +108,7 @@ public final class BackgroundBudget {
     request.record(now);
   }
 
-  /** Records that requests of clients wait behind many others. */
+  /** Records that requests of clients wait long, or behind many others. */
   public void onQueueing(long now) {
     queueing.record(now);
   }
@@ -96,7 +124,12 @@ public final class BackgroundBudget {
    */
   @SuppressWarnings("EnumOrdinal")
   public synchronized long reserve(Work work, long now) {
-    return isContended(now) ? charge(nextSlotNanos[work.ordinal()], now) : 0;
+    if (!isContended(now)) {
+      return 0;
+    }
+    long wait = charge(nextSlotNanos[work.ordinal()], now);
+    activeUntil.put(Worker.TURNS, now + time.delay(now));
+    return wait;
   }
 
   /** Records the time of a turn, as the estimate for the next ones. */
@@ -112,17 +145,34 @@ public final class BackgroundBudget {
    * @return nanoseconds to pause before the next step
    */
   public long pauseAfter(long stepNanos, long now) {
-    // The time for which a quota has stopped the process was no work.
-    long workNanos = (long) ((double) stepNanos * runningShare(now));
-    return Math.max(share.pauseAfter(stepNanos, now), pauseForClients(workNanos, now));
+    return pauseAfter(Worker.GARBAGE_COLLECTION, stepNanos, now);
   }
 
-  private synchronized long pauseForClients(long stepNanos, long now) {
+  /**
+   * Charges a step of work that shares the time with all other work.
+   *
+   * @param worker identifies the series of steps
+   * @return nanoseconds to pause before the next step
+   */
+  public long pauseAfter(Object worker, long stepNanos, long now) {
+    // The time for which a quota has stopped the process was no work.
+    long workNanos = (long) ((double) stepNanos * runningShare(now));
+    return Math.max(share.pauseAfter(stepNanos, now), pauseForClients(worker, workNanos, now));
+  }
+
+  private synchronized long pauseForClients(Object worker, long stepNanos, long now) {
     if (!isContended(now)) {
       return 0;
     }
-    charge(stepNanos, now);
-    return Math.min(MAX_DELAY_NANOS, pauseFactor(now) * stepNanos);
+    charge(stepNanos / threads, now);
+    activeUntil.remove(worker);
+    activeUntil.values().removeIf(until -> now - until > 0);
+    int workers = worker == Worker.GARBAGE_COLLECTION ? 1 : activeUntil.size() + 1;
+    long cycle = (1 + pauseFactor(now)) * stepNanos * Math.max(workers, threads) / threads;
+    long pause = Math.min(MAX_DELAY_NANOS, cycle - stepNanos);
+    // Its next step may be somewhat longer.
+    activeUntil.put(worker, now + pause + Math.min(MAX_DELAY_NANOS, 2 * stepNanos));
+    return pause;
   }
 
   /** A turn is followed by a pause of this multiple of its time. */

@@ -41,7 +41,7 @@ public final class BackgroundPacer {
   public void pauseIfDue() {
     long now = clock.getAsLong();
     if (now - stepBegan >= STEP_NANOS) {
-      sleep.accept(budget.pauseAfter(now - stepBegan, now));
+      sleep.accept(budget.pauseAfter(this, now - stepBegan, now));
       stepBegan = clock.getAsLong();
     }
   }

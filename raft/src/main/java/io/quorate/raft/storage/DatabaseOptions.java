@@ -15,6 +15,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
@@ -41,6 +42,7 @@ final class DatabaseOptions {
   private final Cache cache;
   private final BloomFilter bloom;
   private final WriteBufferManager writeBuffers;
+  private final RateLimiter limiter;
 
   /**
    * Creates the shared cache.
@@ -58,6 +60,11 @@ final class DatabaseOptions {
         HIGH_PRIORITY_SHARE));
     this.bloom = keep(new BloomFilter(BLOOM_BITS, false));
     this.writeBuffers = keep(new WriteBufferManager(config.writeBufferBytes(), cache));
+    this.limiter = keep(CompactionPacerLoop.newLimiter());
+  }
+
+  RateLimiter limiter() {
+    return limiter;
   }
 
   /** Returns the size of a memtable of the application's families. */
@@ -148,6 +155,9 @@ final class DatabaseOptions {
         .setMaxBackgroundJobs(config.backgroundJobs())
         .setMaxOpenFiles(config.openFiles())
         .setWriteBufferManager(writeBuffers)
+        .setRateLimiter(limiter)
+        // RocksDB's default without a limiter. It would otherwise take the limiter's rate.
+        .setDelayedWriteRate(16 * MB)
         // Logged writes need no system call: they stay in the log's buffer until the next sync.
         // RocksDB writes the buffer before it flushes memtables of several families.
         .setManualWalFlush(true)

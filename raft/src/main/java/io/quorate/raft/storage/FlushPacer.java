@@ -1,6 +1,5 @@
 package io.quorate.raft.storage;
 
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -10,13 +9,6 @@ import org.rocksdb.RocksDBException;
  * afterwards. Thread-safe.
  */
 final class FlushPacer {
-  /** RocksDB stops writes at three. */
-  private static final int MEMTABLES_BEHIND = 2;
-
-  /** RocksDB delays writes from twenty on. */
-  private static final int FIRST_LEVEL_FILES_BEHIND = 12;
-
-  private static final long COMPACTION_BYTES_BEHIND = 1L << 30;
 
   private final RocksDB db;
   private final ColumnFamilies families;
@@ -42,7 +34,8 @@ final class FlushPacer {
         (double) (logBytes - checkedLogBytes) * 1e9 / (double) Math.max(1, now - checkedAt);
     checkedLogBytes = logBytes;
     checkedAt = now;
-    pacing = pacing.next(saturated, saturated && isBehind(), rate);
+    pacing = pacing.next(
+        saturated, saturated && WriteBacklog.of(db, families.byName().values()).isUrgent(), rate);
     long step = pacing.stepBytes();
     if (step != appliedBytes) {
       // RocksDB may have changed the options although it fails to record them.
@@ -54,18 +47,5 @@ final class FlushPacer {
           .build());
       appliedBytes = step;
     }
-  }
-
-  private boolean isBehind() throws RocksDBException {
-    for (ColumnFamilyHandle family : families.byName().values()) {
-      if (db.getLongProperty(family, "rocksdb.num-immutable-mem-table") >= MEMTABLES_BEHIND
-          || db.getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes")
-              >= COMPACTION_BYTES_BEHIND
-          || Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"))
-              >= FIRST_LEVEL_FILES_BEHIND) {
-        return true;
-      }
-    }
-    return false;
   }
 }

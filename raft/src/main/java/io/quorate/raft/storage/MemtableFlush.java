@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import io.quorate.api.Internal;
+import java.time.Duration;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,5 +29,13 @@ public final class MemtableFlush {
       LOG.warn(
           "memtable flush failed to start: data={} cause={}", database.directory(), e.getMessage());
     }
+  }
+
+  /**
+   * Does the flushes that {@link RaftDatabase#write} would wait for, and lets such writes pass
+   * without any for at least the given time. Blocks on disk I/O.
+   */
+  public static void aheadOfLoggedWrites(RaftDatabase database, Duration time) {
+    database.suspendBypassAhead(time);
   }
 }

@@ -15,6 +15,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -25,7 +26,11 @@ import org.rocksdb.Status;
  * @param segmented whether the newest log entries are in segments
  */
 record OpenedDatabase(
-    RocksDB db, ColumnFamilies families, SyncedSequenceFile syncMarker, boolean segmented) {
+    RocksDB db,
+    ColumnFamilies families,
+    SyncedSequenceFile syncMarker,
+    RateLimiter limiter,
+    boolean segmented) {
   /** RocksDB has no status code for a locked directory, only these messages. */
   private static final List<String> LOCKED =
       List.of("While lock file", "lock hold by current process");
@@ -68,7 +73,7 @@ record OpenedDatabase(
         families.put(name, handles.get(families.size()));
       }
       return new OpenedDatabase(
-          db, new ColumnFamilies(db, families, missing), syncMarker, segmented);
+          db, new ColumnFamilies(db, families, missing), syncMarker, sizes.limiter(), segmented);
     } catch (RocksDBException e) {
       throw explain(directory, e);
     } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.quorate.failure.ClosedException;
 import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -47,6 +49,7 @@ public final class RaftDatabase implements AutoCloseable {
   private final Deque<AutoCloseable> opened;
   private final WalBypass bypass;
   private final FlushPacer pacer;
+  private final RateLimiter limiter;
   private final LogWriter writer;
   private final SyncedSequenceFile syncMarker;
   private final RaftDatabaseConfig config;
@@ -74,6 +77,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.families = files.families();
     this.opened = opened;
     this.syncMarker = files.syncMarker();
+    this.limiter = files.limiter();
     this.config = config;
     this.name = Objects.toString(directory.getFileName(), "root");
     this.bypass = new WalBypass(db, families, config.walBypassAfterBytes());
@@ -222,6 +226,11 @@ public final class RaftDatabase implements AutoCloseable {
     return operations;
   }
 
+  /** Returns the limit on the writes of flushes and compactions. */
+  RateLimiter limiter() {
+    return limiter;
+  }
+
   WalBypass bypass() {
     return bypass;
   }
@@ -247,6 +256,11 @@ public final class RaftDatabase implements AutoCloseable {
     if (!tryWriteUnlogged(batch)) {
       writeIndependent(batch);
     }
+  }
+
+  /** See {@link MemtableFlush#aheadOfLoggedWrites}. */
+  void suspendBypassAhead(Duration time) {
+    runFlush(() -> bypass.suspendAhead(time));
   }
 
   /**

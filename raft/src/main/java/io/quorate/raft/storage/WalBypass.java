@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import io.quorate.concurrent.TokenBucket;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -26,6 +27,12 @@ final class WalBypass implements AutoCloseable {
 
   private static final int FLUSH_BURST = 4;
 
+  /** Unflushed bytes for whose flush the writers of a suspension may wait. */
+  private static final long SMALL_FLUSH_BYTES = 1 << 20;
+
+  /** Flushes beside the writers, after which they wait however much they have written. */
+  private static final int MAX_EARLY_FLUSHES = 4;
+
   private final RocksDB db;
   private final ColumnFamilies families;
   private final long afterBytes;
@@ -46,6 +53,9 @@ final class WalBypass implements AutoCloseable {
   private final AtomicLong suspensions = new AtomicLong();
   private final TokenBucket flushes = new TokenBucket(FLUSHES_PER_SECOND, FLUSH_BURST);
   private volatile boolean active;
+
+  /** Time by {@link System#nanoTime} before which a suspension does not end. */
+  private volatile long suspendedUntil = System.nanoTime();
 
   /** Set before the first disposable write. These writes take sequence numbers at any time. */
   private volatile boolean hasDisposableWrites;
@@ -80,7 +90,8 @@ final class WalBypass implements AutoCloseable {
     lock.readLock().lock();
     try {
       if (!active) {
-        if (bytesSinceSuspension.addAndGet(bytes) <= afterBytes) {
+        if (bytesSinceSuspension.addAndGet(bytes) <= afterBytes
+            || System.nanoTime() - suspendedUntil < 0) {
           return false;
         }
         active = true;
@@ -124,23 +135,53 @@ final class WalBypass implements AutoCloseable {
    * of calls flushes only once. Blocks on disk I/O if the bypass is active.
    */
   void suspend() throws RocksDBException {
+    suspend(1, Duration.ZERO);
+  }
+
+  /**
+   * Like {@link #suspend()}, for a caller that no client waits for. It takes longer and stops the
+   * writers more briefly. The suspension lasts at least for the given time.
+   */
+  void suspendAhead(Duration time) throws RocksDBException {
+    suspend(MAX_EARLY_FLUSHES, time);
+  }
+
+  private void suspend(int earlyFlushes, Duration time) throws RocksDBException {
     suspending.lock();
     try {
       bytesSinceSuspension.set(0);
+      extendSuspension(time);
       if (active) {
-        // Writes continue during the first flush. They wait only for the second, which is small.
-        flush();
-        flushAndEnd();
+        flushBesideWriters(earlyFlushes);
+        flushAndEnd(time);
       }
     } finally {
       suspending.unlock();
     }
   }
 
-  private void flushAndEnd() throws RocksDBException {
+  private void extendSuspension(Duration time) {
+    long until = System.nanoTime() + time.toNanos();
+    if (until - suspendedUntil > 0) {
+      suspendedUntil = until;
+    }
+  }
+
+  /** Each flush contains what was written during the one before it. */
+  private void flushBesideWriters(int maxFlushes) throws RocksDBException {
+    long unflushed = Long.MAX_VALUE;
+    for (int i = 0; i < maxFlushes && unflushed > SMALL_FLUSH_BYTES; i++) {
+      long before = unloggedBytes.get();
+      flush();
+      unflushed = unloggedBytes.get() - before;
+    }
+  }
+
+  private void flushAndEnd(Duration time) throws RocksDBException {
     lock.writeLock().lock();
     try {
       flush();
+      extendSuspension(time);
       active = false;
       suspensions.incrementAndGet();
     } finally {

@@ -100,6 +100,28 @@ class WalBypassTest {
   }
 
   @Test
+  void loggedWriteNeedsNoFlushAfterOneAheadOfIt() throws Exception {
+    MemtableFlush.aheadOfLoggedWrites(database, Duration.ofHours(1));
+    for (int i = 0; i < 2; i++) {
+      apply(10);
+      group.mark();
+    }
+    group.vote();
+
+    assertThat(database.bypass().suspensions()).isEqualTo(1);
+    afterCrash(found -> assertThat(found.marked()).isEqualTo(30));
+  }
+
+  @Test
+  void bypassResumesIfTheExpectedWriteNeverComes() {
+    MemtableFlush.aheadOfLoggedWrites(database, Duration.ofNanos(1));
+    long before = database.bypass().unloggedBytes();
+    apply(3);
+
+    assertThat(database.bypass().unloggedBytes()).isGreaterThan(before);
+  }
+
+  @Test
   void seriesOfFlushesSuspends() {
     for (int i = 0; i < 100 && database.bypass().suspensions() == 0; i++) {
       database.flushReplayable();

@@ -1,10 +1,12 @@
 package io.quorate.region.engine;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.raft.storage.CompactionPacerLoop;
 import io.quorate.raft.storage.MemtableFlush;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.history.GcLoop;
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the files of regions after garbage collection and after their removal, one region at a
- * time, on a thread of its own. Thread-safe.
+ * time, on a thread of its own. Keeps all compactions within the budget for background work.
+ * Thread-safe.
  */
 final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionHost.class);
@@ -37,6 +40,7 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   private final RaftDatabase database;
   private final SpaceGate space;
   private final TaskScheduler thread;
+  private final CompactionPacerLoop pacer;
 
   /**
    * Has its own thread: RocksDB rewrites blob files until it is told to stop, which must not wait
@@ -46,7 +50,9 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
 
   private final AtomicBoolean busy = new AtomicBoolean();
 
-  CompactionHost(SharedStore store, RaftDatabase database, SpaceGate space) {
+  CompactionHost(
+      SharedStore store, RaftDatabase database, SpaceGate space, BackgroundBudget budget) {
+    this.pacer = new CompactionPacerLoop(database, budget);
     this.database = database;
     this.space = space;
     this.compactor = new RangeCompactor(
@@ -58,6 +64,9 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   }
 
   void start() {
+    pacer.start();
+    TaskScheduler.Task reveal =
+        thread.task("file compaction of removed long values", compactor::revealBlobGarbage);
     thread
         .task("file compaction of removed replicas", compactor::compactUnowned)
         .every(UNOWNED_PERIOD);
@@ -66,7 +75,9 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
         .every(DELETIONS_PERIOD);
     blobThread.task("flush on a full disk", this::flushIfNeeded).every(Duration.ofSeconds(1));
     blobThread
-        .task("check of blob files", compactor::limitBlobGarbage)
+        .task(
+            "check of blob files",
+            () -> compactor.limitBlobGarbage(space.available(), System.nanoTime(), reveal::wake))
         .every(Duration.ofSeconds(1));
   }
 
@@ -100,6 +111,7 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   /** Cancels a running compaction. The database is not used any more when the method returns. */
   @Override
   public void close() {
+    pacer.close();
     compactor.stop();
     thread.close();
     blobThread.close();

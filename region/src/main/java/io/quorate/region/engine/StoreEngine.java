@@ -12,6 +12,7 @@ import io.quorate.model.RequestLimits;
 import io.quorate.model.StoreId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.host.RaftHost;
+import io.quorate.raft.storage.MemtableFlush;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
@@ -35,6 +36,7 @@ import io.quorate.region.serve.watch.IdleRegions;
 import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.serve.watch.ResolvedRevisionTransport;
 import io.quorate.region.serve.watch.WatchRouter;
+import io.quorate.region.split.SplitPreparationLoop;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.region.storage.SharedStore;
@@ -79,6 +81,7 @@ public final class StoreEngine implements AutoCloseable {
 
   private final ConcurrentSkipListMap<RegionId, RegionHost> hosts = new ConcurrentSkipListMap<>();
   private final SplitRegionStarter splits;
+  private final SplitPreparationLoop splitPreparation;
   private final CompactionHost compactions;
   private final GcLoop history;
   private final ThrottleLoop throttle;
@@ -91,7 +94,8 @@ public final class StoreEngine implements AutoCloseable {
   private final RegionCreator creator;
   private final WatchFactory watchFactory;
   private final BatchCounter readRounds = new BatchCounter();
-  private final BackgroundBudget background = new BackgroundBudget();
+  private final BackgroundBudget background =
+      new BackgroundBudget(Runtime.getRuntime().availableProcessors());
   private final long ticksToResolve;
 
   /** Confined to the tick thread. */
@@ -120,6 +124,7 @@ public final class StoreEngine implements AutoCloseable {
     SplitElectionMetrics leaders =
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
     this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
+    this.splitPreparation = splitPreparationLoop();
     StoreMerges replicas = new StoreMerges(self, hosts, raft, database, this::featureLevel);
     this.merges = new MergeLoop(replicas, config.merges(), threads.merges(), System::nanoTime);
     this.life = new ReplicaLifecycle(
@@ -154,8 +159,16 @@ public final class StoreEngine implements AutoCloseable {
         background,
         new ActiveRegions());
     this.ticksToResolve = Math.max(1, config.resolveEvery().dividedBy(config.tick()));
-    this.compactions = new CompactionHost(store, database, parts.space());
+    this.compactions = new CompactionHost(store, database, parts.space(), background);
     this.history = gcLoop(config.cleaning());
+  }
+
+  private SplitPreparationLoop splitPreparationLoop() {
+    return new SplitPreparationLoop(
+        self,
+        time -> MemtableFlush.aheadOfLoggedWrites(database, time),
+        (to, message) -> raft.sendStoreMessage(to.value(), message),
+        () -> featureLevel() >= Protocol.SPLIT_PREPARATION);
   }
 
   private GcLoop gcLoop(CleaningLimits limits) {
@@ -229,6 +242,7 @@ public final class StoreEngine implements AutoCloseable {
     life.startEmpty();
     raft.setStoreMessageListener((from, bytes) -> {
       if (!services.resolved().onStoreMessage(from, bytes)
+          && !splitPreparation.onStoreMessage(from, bytes)
           && !leases().times().onStoreMessage(from, bytes)) {
         merges.heard(from, bytes);
       }
@@ -518,6 +532,10 @@ public final class StoreEngine implements AutoCloseable {
     }
   }
 
+  public SplitPreparationLoop splitPreparation() {
+    return splitPreparation;
+  }
+
   /** Removes old versions; to be told how far it may. */
   public GcLoop history() {
     return history;
@@ -535,6 +553,7 @@ public final class StoreEngine implements AutoCloseable {
     history.close();
     throttle.close();
     compactions.close();
+    splitPreparation.close();
     splits.close();
     life.close();
     threads.stopTicks();

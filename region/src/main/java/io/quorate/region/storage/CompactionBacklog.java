@@ -1,9 +1,9 @@
 package io.quorate.region.storage;
 
+import io.quorate.raft.storage.WriteBacklog;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -26,24 +26,13 @@ public final class CompactionBacklog {
     if (store.database().layout().hasHeads()) {
       families.add(StoreDatabase.HEADS);
     }
-    double backlog = 0;
     try {
-      for (String name : families) {
-        ColumnFamilyHandle family = store.database().family(name);
-        backlog = Math.max(
-            backlog,
-            of(
-                Long.parseLong(
-                    store.database().db().getProperty(family, "rocksdb.num-files-at-level0")),
-                store
-                    .database()
-                    .db()
-                    .getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes")));
-      }
+      WriteBacklog backlog = WriteBacklog.of(
+          store.database().db(), families.stream().map(store.database()::family).toList());
+      return of(backlog.flushedFiles(), backlog.compactionBytes());
     } catch (RocksDBException e) {
       throw StoreDatabase.failed("measuring the backlog of compactions", e);
     }
-    return backlog;
   }
 
   static double of(long flushedFiles, long pendingBytes) {

@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
@@ -56,6 +58,12 @@ public final class RangeCompactor {
   private long lastFileBytes = -1;
 
   private int deferrals;
+
+  /** Whether a snapshot may have kept data through the compaction of a range without a replica. */
+  private boolean keptBySnapshot;
+
+  @GuardedBy("this")
+  private @Nullable BlobGarbagePolicy blobPolicy;
 
   public RangeCompactor(SharedStore store) {
     this(store, OptionalLong::empty);
@@ -146,13 +154,14 @@ public final class RangeCompactor {
    *
    * <p>Does nothing for some time while RocksDB is writing files. Every flushed file overlaps the
    * range, so that the compaction would rewrite a whole level, and RocksDB's next one removes the
-   * data anyway. It waits longer on a saturated disk with plenty of space.
+   * data anyway. It waits longer on a saturated disk with plenty of space, and not at all on a full
+   * one.
    */
   public void compactUnowned() {
     boolean writing =
         store.database().property(StoreDatabase.DATA, "rocksdb.num-running-compactions") > 0
             || (lastFileBytes >= 0 && lastFileBytes != fileBytes());
-    if ((writing && deferrals < DEFERRALS_MAX)
+    if ((writing && shortage.get().isEmpty() && deferrals < DEFERRALS_MAX)
         || (defersOptionalWrites() && deferrals < DEFERRALS_MAX_IF_SATURATED)) {
       deferrals++;
     } else {
@@ -168,22 +177,61 @@ public final class RangeCompactor {
         + (database.hasVersionsInPlace() ? database.property(StoreDatabase.HEADS, FILE_BYTES) : 0);
   }
 
-  /** Starts or stops the rewriting of blob files, see {@link BlobFiles#limitGarbage}. */
+  /**
+   * @deprecated does not know the free space; use {@link #limitBlobGarbage(long, long, Runnable)}
+   */
+  @Deprecated
   public void limitBlobGarbage() {
-    if (store.database().hasVersionsInPlace()) {
-      store.database().blobs().limitGarbage(shortage.get(), defersOptionalWrites());
+    limitBlobGarbage(
+        shortage.get().orElse(Long.MAX_VALUE), System.nanoTime(), this::revealBlobGarbage);
+  }
+
+  /**
+   * Starts or stops the rewriting of blob files. Must be called about once a second.
+   *
+   * @param now monotonic time in nanoseconds
+   * @param reveal has {@link #revealBlobGarbage} called, on any thread
+   */
+  public synchronized void limitBlobGarbage(long freeBytes, long now, Runnable reveal) {
+    if (!store.database().hasVersionsInPlace()) {
+      return;
+    }
+    BlobFiles blobs = store.database().blobs();
+    BlobFiles.Usage usage = blobs.usage();
+    if (blobPolicy == null) {
+      blobPolicy = new BlobGarbagePolicy(
+          usage,
+          store.allOpened().stream().mapToLong(RegionStore::approximateBytes).sum(),
+          now);
+    }
+    BlobGarbagePolicy.Decision decision = blobPolicy.next(
+        usage,
+        new BlobGarbagePolicy.Disk(freeBytes, shortage.get().isPresent(), defersOptionalWrites()),
+        now);
+    blobs.rewriteOldest(decision.rewrittenShare());
+    if (decision.compactsTables()) {
+      reveal.run();
     }
   }
 
+  /** Drops all references to removed long values from the table files. Blocks on disk I/O. */
+  public void revealBlobGarbage() {
+    compact(RegionColumnRanges.byKey(KeyRange.ALL).get(0));
+  }
+
   private void compactUnownedSlices() {
+    if (keptBySnapshot && !store.database().hasSnapshots()) {
+      keptBySnapshot = false;
+      unowned = Map.of();
+    }
     Map<FamilySlice, Long> remaining = new HashMap<>();
     for (FamilySlice slice : UnownedRanges.of(store)) {
-      // An estimate may stay above zero, for example while a snapshot keeps the data. RocksDB
-      // removes it later by itself.
+      // An estimate may stay above zero, for example while a snapshot keeps the data.
       long known = Math.min(unowned.getOrDefault(slice, 0L), bytes(slice));
       // A few lengths can stand for large blob files, which only a compaction of data frees.
       boolean blobs = slice.family().equals(StoreDatabase.SIZES);
       if (bytes(slice) - known >= (blobs ? 1 : UNOWNED_BYTES)) {
+        keptBySnapshot |= store.database().hasSnapshots();
         if (blobs) {
           compact(slice.in(StoreDatabase.DATA));
         }

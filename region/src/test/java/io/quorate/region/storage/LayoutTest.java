@@ -183,7 +183,7 @@ class LayoutTest {
         .isEqualTo(144 * RegionCounters.size("k10000".length(), LONG));
     assertThat(blobFileBytes() / LONG).isGreaterThanOrEqualTo(160);
 
-    new RangeCompactor(store.store()).limitBlobGarbage();
+    new RangeCompactor(store.store()).limitBlobGarbage(Long.MAX_VALUE, 0, () -> {});
 
     await().atMost(Duration.ofMinutes(1)).until(() -> blobFileBytes() < 30 * LONG);
     assertThat(region.newest(put(10, 0).key()).value()).isEqualTo(put(10, LONG).value());
@@ -195,10 +195,10 @@ class LayoutTest {
     evaluate(IntStream.range(0, 11), 0).commit();
     collectAndCompact();
 
-    onSaturatedDisk(1L << 30).limitBlobGarbage();
+    onSaturatedDisk(1L << 30).limitBlobGarbage(Long.MAX_VALUE, 0, () -> {});
     assertThat(collectsBlobs()).isFalse();
 
-    onSaturatedDisk(LONG).limitBlobGarbage();
+    onSaturatedDisk(LONG).limitBlobGarbage(Long.MAX_VALUE, 0, () -> {});
     assertThat(collectsBlobs()).isTrue();
   }
 

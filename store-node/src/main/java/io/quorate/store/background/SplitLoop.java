@@ -19,6 +19,7 @@ import io.quorate.region.split.LoadSample;
 import io.quorate.region.split.SplitKeys;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.region.storage.KeySizeHistogram;
+import io.quorate.region.storage.RegionCounters;
 import io.quorate.store.SplitConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +56,9 @@ public final class SplitLoop implements AutoCloseable {
   /** Time until a region is scanned again whose split has found no memory. */
   private static final long POSTPONE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** A scan that has led to no split is repeated after this multiple of its time. */
+  private static final int PAUSE_PER_SCAN = 10;
+
   /** Reason of the only splits that may cross the boundary of a namespace. */
   private static final String NAMESPACE = "new namespace";
 
@@ -78,7 +82,8 @@ public final class SplitLoop implements AutoCloseable {
 
   // Confined to the thread.
   private final Map<RegionId, Long> busyAt = new HashMap<>();
-  private final Map<RegionId, Long> postponedAt = new HashMap<>();
+  private final Map<RegionId, Long> postponedUntil = new HashMap<>();
+  private final Map<RegionId, RegionCounters> indivisibleAt = new HashMap<>();
   private final Map<RegionId, Integer> leasesAt = new HashMap<>();
   private long loadCheckedAt;
 
@@ -99,7 +104,8 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   private void checkSizes() {
-    postponedAt.values().removeIf(at -> System.nanoTime() - at >= POSTPONE_NANOS);
+    postponedUntil.values().removeIf(until -> System.nanoTime() - until >= 0);
+    indivisibleAt.keySet().removeIf(id -> engine.region(id).isEmpty());
     leasesAt.keySet().removeIf(id -> engine.region(id).isEmpty());
     Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : engine.led()) {
@@ -107,7 +113,9 @@ public final class SplitLoop implements AutoCloseable {
       if (splitByLeases(region, now.epoch())) {
         continue;
       }
-      if (!isTooLarge(region, config.limits())) {
+      if (!isTooLarge(region, config.limits())
+          || postponedUntil.containsKey(now.id())
+          || region.counters().equals(Optional.ofNullable(indivisibleAt.get(now.id())))) {
         continue;
       }
       replicasPerStore = replicasPerStore.or(this::replicasPerStore);
@@ -116,7 +124,7 @@ public final class SplitLoop implements AutoCloseable {
       }
       SplitLimits limits =
           config.limits().grownFor(replicasPerStore.get() / now.peers().size());
-      if (isTooLarge(region, limits) && !postponedAt.containsKey(now.id())) {
+      if (isTooLarge(region, limits)) {
         splitBySize(region, now.epoch(), limits);
       }
     }
@@ -126,28 +134,39 @@ public final class SplitLoop implements AutoCloseable {
     return region
         .counters()
         .filter(size ->
-            size.keys() > 1 && (size.liveBytes() >= limits.bytes() || size.keys() >= limits.keys()))
+            size.versions() > 1 && (size.bytes() >= limits.bytes() || size.keys() >= limits.keys()))
         .isPresent();
   }
 
   private void splitBySize(RegionHost region, RegionEpoch epoch, SplitLimits limits) {
-    KeySizeHistogram size = region.measure(config.maxVersions());
+    RegionId id = region.descriptor().id();
+    Optional<RegionCounters> counters = region.counters();
+    long began = System.nanoTime();
+    KeySizeHistogram size = region.measureWithHistory(config.maxVersions());
+    long scanNanos = System.nanoTime() - began;
     List<Bytes> keys = SplitKeys.bySize(size, limits);
     if (keys.isEmpty() && isTooLarge(region, limits)) {
       // The last key has most of the data, or the scan has ended early. Without a split, every
       // check would scan again.
       keys = SplitKeys.middle(size).stream().toList();
     }
+    if (keys.isEmpty()) {
+      // All versions belong to one key.
+      counters.ifPresent(scanned -> indivisibleAt.put(id, scanned));
+    }
     // Splits at short keys always pass, since they keep regions small enough to be moved.
     if (keys.stream().anyMatch(key -> key.length() > SHORT_KEY_BYTES)
         && !region.hasMemoryForSplit(keys)) {
       LOG.warn(
           "region not split, its long keys exceed the namespace's memory for replicas; raise --memory: region={}",
-          region.descriptor().id());
-      postponedAt.put(region.descriptor().id(), System.nanoTime());
+          id);
+      postponedUntil.put(id, System.nanoTime() + POSTPONE_NANOS);
       return;
     }
-    split(region, epoch, keys, "size " + size.bytes() + " B, " + size.keys() + " keys");
+    if (split(region, epoch, keys, "size " + size.bytes() + " B, " + size.keys() + " keys")
+        .isEmpty()) {
+      postponedUntil.put(id, System.nanoTime() + PAUSE_PER_SCAN * scanNanos);
+    }
   }
 
   /**
@@ -279,6 +298,7 @@ public final class SplitLoop implements AutoCloseable {
     }
     return await(placement.askSplit(now, keys.size()), "ids for region " + now.id())
         .flatMap(ids -> {
+          engine.splitPreparation().prepare(now, config.timeout());
           LOG.info(
               "splitting region: region={} epoch={} reason={} split_keys={}",
               now.id(),

@@ -8,7 +8,7 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.format.RegionMeta;
-import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -17,32 +17,40 @@ import org.rocksdb.RocksDBException;
 /**
  * The blob files in which RocksDB keeps the long values of {@code data}, so that compactions do not
  * rewrite them. RocksDB does not know which key ranges have any. So the family {@code sizes} has
- * the length of each under its {@link VersionKey}. It serves only to choose compactions.
- * Thread-safe. Blocks on disk I/O.
+ * the length of each under its {@link VersionKey}. It serves to choose compactions, and to measure
+ * ranges. Thread-safe. Blocks on disk I/O.
  */
 public final class BlobFiles {
   /** Size at which a file is complete. */
   public static final int FILE_BYTES = 32 << 20;
 
   /**
-   * Share of garbage above which the oldest files are rewritten. Doing that at all times would
-   * almost double the writes.
+   * A measurement of the files. The last three numbers count from the start of the store.
+   *
+   * @param garbage the part of the bytes whose references compactions have dropped
+   * @param tableBytes size of the table files with the references
+   * @param pinned whether a snapshot keeps compactions from dropping references
+   * @param written size of the long values that were applied
+   * @param removed size of those that garbage collection has removed
+   * @param deletedRanges number of deleted replicas and downloads
    */
-  private static final double MAX_GARBAGE = 0.4;
-
-  /** The same share while optional writes are deferred. */
-  private static final double MAX_GARBAGE_IF_DEFERRED = 0.7;
-
-  /** The same share on a full disk. */
-  private static final double MAX_GARBAGE_IF_SHORT = 0.02;
-
-  /** Share of the files that one compaction rewrites: RocksDB's default. */
-  private static final double OLDEST_SHARE = 0.25;
+  public record Usage(
+      long files,
+      long bytes,
+      long garbage,
+      long tableBytes,
+      boolean pinned,
+      long written,
+      long removed,
+      long deletedRanges) {}
 
   private final StoreDatabase database;
 
   private final int sizesId;
   private final int minBytes;
+  private final LongAdder written = new LongAdder();
+  private final LongAdder removed = new LongAdder();
+  private final LongAdder deletedRanges = new LongAdder();
 
   /** Share of the files that is being rewritten; 0 if none. */
   @GuardedBy("this")
@@ -89,6 +97,7 @@ public final class BlobFiles {
     int length = version.value().length();
     if (length >= minBytes) {
       batch.put(sizesId, VersionKey.encode(Keyspace.USER, key, version), RegionMeta.number(length));
+      written.add(length);
     }
   }
 
@@ -96,6 +105,7 @@ public final class BlobFiles {
   public void remove(WriteBatchEncoder batch, byte[] version, int valueBytes) {
     if (valueBytes >= minBytes) {
       batch.delete(sizesId, version);
+      removed.add(valueBytes);
     }
   }
 
@@ -104,20 +114,25 @@ public final class BlobFiles {
     return database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-size");
   }
 
-  /**
-   * Starts or stops the rewriting of the oldest files, by the share of garbage. Must be called
-   * regularly.
-   *
-   * @param shortage the free bytes of a disk that is below its reserve
-   * @param deferred whether more garbage is tolerated, to save writes
-   */
-  public synchronized void limitGarbage(OptionalLong shortage, boolean deferred) {
-    double share = shareToRewrite(
+  void onRangeDeleted() {
+    deletedRanges.increment();
+  }
+
+  /** Measures the files. Reads only memory. */
+  public Usage usage() {
+    return new Usage(
+        database.property(StoreDatabase.DATA, "rocksdb.num-blob-files"),
         fileBytes(),
         database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-garbage-size"),
-        database.property(StoreDatabase.DATA, "rocksdb.num-blob-files"),
-        shortage,
-        deferred);
+        database.property(StoreDatabase.DATA, "rocksdb.live-sst-files-size"),
+        database.hasSnapshots(),
+        written.sum(),
+        removed.sum(),
+        deletedRanges.sum());
+  }
+
+  /** Lets RocksDB rewrite this share of the files, the oldest, again and again; 0 stops it. */
+  public synchronized void rewriteOldest(double share) {
     if (share != collecting) {
       set(MutableColumnFamilyOptions.builder()
           .setEnableBlobGarbageCollection(share > 0)
@@ -125,25 +140,6 @@ public final class BlobFiles {
           .build());
       collecting = share;
     }
-  }
-
-  /**
-   * On a full disk, the files of one compaction take at most half of the free space, or it is a
-   * single file that fits.
-   */
-  static double shareToRewrite(
-      long bytes, long garbage, long files, OptionalLong shortage, boolean deferred) {
-    double tolerated = deferred ? MAX_GARBAGE_IF_DEFERRED : MAX_GARBAGE;
-    if (files == 0
-        || garbage <= bytes * (shortage.isPresent() ? MAX_GARBAGE_IF_SHORT : tolerated)) {
-      return 0;
-    }
-    if (shortage.isEmpty()) {
-      return OLDEST_SHARE;
-    }
-    long fitting = shortage.getAsLong() / FILE_BYTES;
-    // RocksDB rounds the number of files down.
-    return fitting == 0 ? 0 : Math.min(1, (Math.max(1, fitting / 2) + 0.5) / (double) files);
   }
 
   private void set(MutableColumnFamilyOptions options) {

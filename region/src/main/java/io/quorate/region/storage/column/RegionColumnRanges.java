@@ -93,6 +93,9 @@ public final class RegionColumnRanges {
           database.family(slice.family()),
           slice.lower().unsafeArray(),
           slice.upper().unsafeArray());
+      if (slice.family().equals(StoreDatabase.SIZES)) {
+        database.blobs().onRangeDeleted();
+      }
     }
   }
 

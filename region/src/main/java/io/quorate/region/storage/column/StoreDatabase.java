@@ -271,6 +271,11 @@ public final class StoreDatabase {
     }
   }
 
+  /** Returns whether a transfer or a scan has pinned a state, whose data compactions must keep. */
+  public boolean hasSnapshots() {
+    return property(DATA, "rocksdb.num-snapshots") > 0;
+  }
+
   public void write(WriteBatch batch) {
     writer.accept(batch);
   }
