@@ -40,7 +40,7 @@ public final class Chart {
   private final double right;
   private final long warmupSeconds;
 
-  /** @param seconds the time at the right edge */
+  /** Creates a chart with {@code seconds} at its right edge. */
   public Chart(double seconds, long warmupSeconds) {
     this.right = Math.max(1, seconds);
     this.warmupSeconds = warmupSeconds;

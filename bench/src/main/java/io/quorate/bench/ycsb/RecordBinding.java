@@ -41,6 +41,7 @@ abstract class RecordBinding extends DB {
         if (shared == null) {
           shared = open(getProperties());
           sharedRecords = new Records(shared, getProperties());
+          sharedRecords.connect(getProperties());
         }
       } catch (IOException | ReflectiveOperationException | RuntimeException e) {
         throw new DBException("cannot connect: " + e.getMessage(), e);

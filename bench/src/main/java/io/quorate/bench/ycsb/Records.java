@@ -10,6 +10,7 @@ import java.util.NoSuchElementException;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import site.ycsb.workloads.CoreWorkload;
 
@@ -20,6 +21,7 @@ import site.ycsb.workloads.CoreWorkload;
  */
 final class Records {
   private static final int UPDATE_ATTEMPTS = 10_000;
+  private static final int CONNECTING_READS = 30;
 
   private final AsyncStore store;
   private final boolean updatesAllFields;
@@ -37,6 +39,20 @@ final class Records {
   private static byte[] key(String table, String key) {
     return (table.equals(CoreWorkload.TABLENAME_PROPERTY_DEFAULT) ? key : table + "/" + key)
         .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Reads keys all over YCSB's range, so that no measured request must first open a connection.
+   * Blocks.
+   */
+  void connect(Properties workload) {
+    String table = workload.getProperty(
+        CoreWorkload.TABLENAME_PROPERTY, CoreWorkload.TABLENAME_PROPERTY_DEFAULT);
+    CompletableFuture<?>[] reads = IntStream.range(0, CONNECTING_READS)
+        .mapToObj(i -> store.get(key(table, "user" + (10 + 90 * i / CONNECTING_READS))))
+        .toArray(CompletableFuture<?>[]::new);
+    // The run reports its own failures, and its user may only have the right to write.
+    CompletableFuture.allOf(reads).handle((done, failure) -> true).join();
   }
 
   /** Completes with the encoded record. */

@@ -365,6 +365,7 @@ public final class YcsbCommand implements Callable<Integer> {
   private String runAsync(
       Phase phase, AsyncStore store, Timeline timeline, RunControl control, boolean last)
       throws InterruptedException {
+    new Records(store, phase.properties()).connect(phase.properties());
     AsyncWorkload work = new AsyncWorkload(store, phase.properties());
     long rate = last ? phase.settings().number("target", 0) : 0;
     int threads = last ? (int) phase.settings().number("threadcount", 1) : LOAD_IN_FLIGHT;
