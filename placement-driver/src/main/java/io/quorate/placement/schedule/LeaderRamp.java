@@ -21,6 +21,11 @@ final class LeaderRamp {
   private record Pause(long nanos, long until) {}
 
   private final Map<StoreId, Pause> pauses = new HashMap<>();
+  private final StartProgress starts = new StartProgress();
+
+  void onReports(Map<StoreId, StartProgress.Report> reports) {
+    starts.update(reports);
+  }
 
   /** Starts a pause. It doubles if the store has not recovered from the previous one. */
   void onFailedTransfer(StoreId target, long now) {
@@ -43,7 +48,7 @@ final class LeaderRamp {
    */
   double share(StoreId store, long uptime, long longestUptime, long now) {
     double started =
-        uptime == 0 || longestUptime - uptime < RAMP_NANOS / 4 ? 1 : (double) uptime / RAMP_NANOS;
+        uptime == 0 || longestUptime - uptime < RAMP_NANOS / 4 ? 1 : starts.of(store, uptime);
     Pause pause = pauses.get(store);
     double recovered = pause == null ? 1 : (double) (now - pause.until()) / RAMP_NANOS;
     return Math.max(0, Math.min(1, Math.min(started, recovered)));

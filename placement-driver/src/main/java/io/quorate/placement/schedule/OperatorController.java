@@ -400,6 +400,11 @@ public final class OperatorController {
     return new ClusterView.Busy(under, rest);
   }
 
+  /** Takes the newest reports of all running stores, which decide their shares of leaders. */
+  public void onStoreReports(Map<StoreId, StartProgress.Report> reports) {
+    ramp.onReports(reports);
+  }
+
   public StoreView.Quota quota(StoreId store, long nowNanos) {
     return quota(store, Duration.ZERO, Duration.ZERO, nowNanos);
   }

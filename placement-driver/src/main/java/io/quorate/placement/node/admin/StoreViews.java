@@ -6,6 +6,7 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.registry.ClusterInfo;
 import io.quorate.placement.schedule.OperatorController;
 import io.quorate.placement.schedule.Saturation;
+import io.quorate.placement.schedule.StartProgress;
 import io.quorate.placement.schedule.StoreView;
 import io.quorate.proto.ServerMember.Role;
 import io.quorate.proto.ServerTable;
@@ -21,7 +22,7 @@ import java.util.Map;
 final class StoreViews {
   private StoreViews() {}
 
-  /** Reads the store limits of the controller, under the caller's lock. */
+  /** Updates and reads the store limits of the controller, under the caller's lock. */
   static List<StoreView> of(
       ClusterInfo cluster, ServerTable servers, OperatorController operators) {
     Map<Long, Role> roles = new HashMap<>();
@@ -34,6 +35,7 @@ final class StoreViews {
     ClosedClientPorts closed = ClosedClientPorts.of(cluster.stores().stream()
         .filter(store -> store.liveness() == StoreDescriptor.State.UP)
         .flatMap(store -> store.stats().stream()));
+    operators.onStoreReports(commitReports(cluster));
     List<StoreView> views = new ArrayList<>();
     for (ClusterInfo.StoreInfo reported : cluster.stores()) {
       StoreId id = reported.store().id();
@@ -81,6 +83,20 @@ final class StoreViews {
       StoreDescriptor store, StoreStats stats, ClosedClientPorts closed) {
     return stats.getUnreachable()
         || (!stats.getFilling() && closed.includes(store.clientAddress(), stats));
+  }
+
+  private static Map<StoreId, StartProgress.Report> commitReports(ClusterInfo cluster) {
+    Map<StoreId, StartProgress.Report> reports = new HashMap<>();
+    for (ClusterInfo.StoreInfo store : cluster.stores()) {
+      store
+          .stats()
+          .filter(stats -> store.liveness() == StoreDescriptor.State.UP)
+          .ifPresent(stats -> reports.put(
+              store.store().id(),
+              new StartProgress.Report(
+                  uptime(store).toNanos(), stats.getProposals(), stats.getProposalMicros())));
+    }
+    return reports;
   }
 
   private static Duration uptime(ClusterInfo.StoreInfo store) {
