@@ -8,6 +8,7 @@ import io.quorate.cli.exit.Failure;
 import io.quorate.cli.local.DevCommand;
 import io.quorate.cli.option.Output;
 import io.quorate.cli.option.StandardOutput;
+import io.quorate.cli.server.CompilerPriority;
 import io.quorate.cli.server.ServerRunCommand;
 import io.quorate.cli.text.Quantities;
 import io.quorate.cli.text.RawText;
@@ -70,6 +71,9 @@ public final class Quorate implements Runnable {
     }
     Logging.configure(List.of(arguments));
     NameCache.shorten();
+    if (isServer(List.of(arguments))) {
+      CompilerPriority.start();
+    }
     PrintWriter err = new PrintWriter(System.err, true, UTF_8);
     String[] typed;
     try {
@@ -191,6 +195,10 @@ public final class Quorate implements Runnable {
   private static boolean startsProcesses(CommandSpec command) {
     return command.findOption(ConfigFile.OPTION) != null
         || command.qualifiedName().matches("quorate (dev|console|cluster start|lock|soak)");
+  }
+
+  private static boolean isServer(List<String> arguments) {
+    return String.join(" ", arguments).matches("(?s)(dev|(server|store|pd|gateway) run)( .*)?");
   }
 
   private static boolean isVersionRequest(List<String> arguments) {

@@ -30,7 +30,7 @@ public final class Launcher {
         "QUORATE_JAVA_HOME",
         System.getProperty("java.home"),
         "QUORATE_JAVA_OPTS",
-        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads"
+        "-XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads"
             + (shared ? " -Xlog:cds*=off -XX:SharedArchiveFile=" + classes : ""));
   }
 
