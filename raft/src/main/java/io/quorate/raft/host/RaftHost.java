@@ -62,6 +62,7 @@ public final class RaftHost implements AutoCloseable {
   private static final int STOPPED_AT_ONCE = 8;
 
   private final RaftConfig config;
+  private final String kind;
   private final Map<Long, Group> groups = new ConcurrentHashMap<>();
   private final HostThreads threads;
   private final HostTimers timers;
@@ -89,6 +90,7 @@ public final class RaftHost implements AutoCloseable {
       ChannelFactory channels,
       MeterRegistry metrics) {
     this.config = config;
+    this.kind = addresses.kind();
     this.seeds = new GroupSeeds(database);
     this.threads = new HostThreads(config);
     this.timers =
@@ -472,7 +474,7 @@ public final class RaftHost implements AutoCloseable {
     timers.close();
     threads.close();
     ranges.close();
-    LOG.info("raft host closed: store={} groups={}", config.storeId(), stops.size());
+    LOG.info("raft host closed: {}={} groups={}", kind, config.storeId(), stops.size());
   }
 
   private static void await(Future<?> stop) {

@@ -22,4 +22,12 @@ public interface PeerAddresses {
   default long incarnation(long storeId) {
     return 0;
   }
+
+  /**
+   * Returns the word that names these processes in the log. It distinguishes the ids of two hosts
+   * in one process.
+   */
+  default String kind() {
+    return "store";
+  }
 }

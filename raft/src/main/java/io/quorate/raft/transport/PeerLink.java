@@ -83,7 +83,7 @@ public final class PeerLink {
           executor,
           (task, sequence, last) -> task.run(),
           (failure, sequence, task) ->
-              LOG.error("response handling failed: from_store={}", store, failure),
+              LOG.error("response handling failed: from_{}={}", addresses.kind(), store, failure),
           BlockingMode.NON_BLOCKING));
     }
   }

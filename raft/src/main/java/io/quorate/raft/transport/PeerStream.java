@@ -73,6 +73,11 @@ final class PeerStream {
     this.listener = listener;
   }
 
+  /** Names both ends for the log. */
+  private String ends() {
+    return "%1$s=%2$s to_%1$s=%3$s".formatted(addresses.kind(), self.storeId(), store);
+  }
+
   /**
    * Connects unless a connection exists or a retry delay is running. Returns whether messages can
    * be queued now.
@@ -226,8 +231,7 @@ final class PeerStream {
         lock.unlock();
       }
       listener.connected();
-      LOG.info(
-          "connected to store: store={} to_store={} address={}", self.storeId(), store, address);
+      LOG.info("connected to {}: {} address={}", addresses.kind(), ends(), address);
     }
 
     @Override
@@ -239,7 +243,7 @@ final class PeerStream {
 
     @Override
     public void onCompleted() {
-      end("closed by the other store");
+      end("closed by the other " + addresses.kind());
     }
 
     @Override
@@ -277,13 +281,13 @@ final class PeerStream {
       channel.shutdownNow();
       if (!stopping && (open || failures <= 2)) {
         LOG.info(
-            "connection to store failed: store={} to_store={} address={} cause={}",
-            self.storeId(),
-            store,
+            "connection to {} failed: {} address={} cause={}",
+            addresses.kind(),
+            ends(),
             address,
             reason);
       }
-      listener.lost("store " + store + ": " + reason);
+      listener.lost(addresses.kind() + " " + store + ": " + reason);
       if (stopping) {
         return;
       }

@@ -97,6 +97,9 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   /** Confined to the stream, which delivers one response at a time. */
   private final ClockComparison clock;
 
+  /** Confined to the stream. A rejection is logged once, not for each heartbeat. */
+  private @Nullable PlacementError lastRejection;
+
   private record Reported(RegionStats stats, long atNanos) {}
 
   /**
@@ -192,17 +195,30 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     clock.onHeartbeat(response.getClockMs());
     if (response.getError().getCode() == PlacementError.Code.OK) {
       respondedNanos = System.nanoTime();
+      lastRejection = null;
       disk.setFeatureLevel(response.getFeatureLevel());
       onResponse.accept(response);
     } else {
-      LOG.error(
-          "PD rejected a heartbeat: store={} cause={}",
-          self.store(),
-          response.getError().getMessage());
-      // PD ignored the whole heartbeat, so the next one must be full.
-      full = true;
-      recovery.refused(response.getError());
+      rejected(response.getError());
     }
+  }
+
+  private void rejected(PlacementError error) {
+    // PD ignored the whole heartbeat, so the next one must be full.
+    full = true;
+    boolean first = !error.equals(lastRejection);
+    lastRejection = error;
+    // PD has one code for unknown and retired stores. Only an unknown one can register again.
+    if (error.getMessage().startsWith("store " + self.store() + " is retired")) {
+      if (first) {
+        LOG.info("store is retired, and holds no more replicas: store={}", self.store());
+      }
+      return;
+    }
+    if (first) {
+      LOG.error("PD rejected a heartbeat: store={} cause={}", self.store(), error.getMessage());
+    }
+    recovery.refused(error);
   }
 
   @Override

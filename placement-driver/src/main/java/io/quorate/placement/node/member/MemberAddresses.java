@@ -109,6 +109,11 @@ public final class MemberAddresses implements PeerAddresses {
   }
 
   @Override
+  public String kind() {
+    return "pd";
+  }
+
+  @Override
   public long incarnation(long member) {
     return identity.get().incarnationOf(member);
   }

@@ -47,7 +47,7 @@ final class StateCopier extends SnapshotCopier {
       StateSnapshotTransfer.Whole whole = exchange.fetch(uri, group.value(), () -> cancelled);
       reader = keep.apply(whole);
       LOG.info(
-          "state received: group={} bytes={} index={} from_store={}",
+          "state received: group={} bytes={} index={} from={}",
           group,
           whole.state().length(),
           whole.meta().getLastIncludedIndex(),
