@@ -20,6 +20,7 @@ import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
+import io.quorate.store.StoreStartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -195,7 +196,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /**
      * Starts the cluster and waits until all its regions serve requests and its stores report good
-     * health. If a region does not serve, every process is stopped.
+     * health. If a region does not serve, every process is stopped. A retired store of an existing
+     * data directory stays stopped.
      */
     public EmbeddedCluster start() {
       EmbeddedCluster cluster = new EmbeddedCluster(this);
@@ -231,7 +233,14 @@ public final class EmbeddedCluster implements AutoCloseable {
   private void startAll() {
     inParallel(pdAddresses.keySet(), this::startPd);
     for (int store = 1; store <= plan.stores; store++) {
-      startStore(store);
+      try {
+        startStore(store);
+      } catch (StoreStartException e) {
+        if (e.retiredStore().isEmpty()) {
+          throw e;
+        }
+        // The store was drained in an earlier run, and holds no replicas.
+      }
     }
     readiness().awaitStarted(plan.readyTimeout, () -> {}, this::storeProblem);
   }

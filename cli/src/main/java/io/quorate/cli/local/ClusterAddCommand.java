@@ -96,12 +96,13 @@ final class ClusterAddCommand implements Callable<Integer> {
       } else {
         cluster.write(layout);
       }
-      watch.startInOrder(missing, timeout);
+      watch.startInOrder(
+          missing, ofDev.isPresent() ? dev.storeCommand() : JavaCommand.likeThisProcess(), timeout);
       watch.awaitJoined(added, List.of(), timeout);
       added.forEach(name -> progress.println(
           name + " has joined on " + layout.storeAddress(ClusterLayout.numberOf(name))));
       boolean balanced = new BalanceLoop(client.placement(), progress)
-          .await(waitTimeout, () -> watch.requireRunning(added));
+          .await(waitTimeout, () -> watch.requireRunning(client, added));
       output.print(
           Map.of("added", added, "balanced", balanced),
           out -> out.println(

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A local cluster of real processes in one directory. Blocks the command's thread.
@@ -133,7 +134,7 @@ public record ClusterHost(Path directory) {
   /** Starts the processes that are not running, with a command for the name of each. */
   public void startMissing(ClusterLayout layout, Function<String, JavaCommand> java) {
     for (String name : missing(layout, layout.names())) {
-      start(layout, name, java.apply(name));
+      start(layout, name, java.apply(name), List.of());
     }
   }
 
@@ -141,15 +142,21 @@ public record ClusterHost(Path directory) {
   List<String> missing(ClusterLayout layout, List<String> names) {
     List<String> missing =
         names.stream().filter(name -> process(name).running().isEmpty()).toList();
-    missing.forEach(name -> layout.portsOf(name).forEach(port -> refuseUsedPort(name, port)));
+    missing.forEach(name -> layout
+        .portsOf(name)
+        .forEach(port -> requireFreePort(
+            name, port, "stop the process that uses it, or choose another --base-port and --dir")));
     return missing;
   }
 
-  void start(ClusterLayout layout, String name, JavaCommand java) {
+  void start(ClusterLayout layout, String name, JavaCommand java, List<String> options) {
     ProcessHost process = process(name);
     String kind = name.substring(0, name.indexOf('-'));
     process.start(
-        java.quorate(List.of(kind, "run", "--config", process.configFile().toString())),
+        java.quorate(Stream.concat(
+                Stream.of(kind, "run", "--config", process.configFile().toString()),
+                options.stream())
+            .toList()),
         MemoryBudget.ofOneAmong(
             kind.equals("pd") ? Role.PLACEMENT_DRIVER : Role.STORE,
             layout.stores(),
@@ -158,13 +165,13 @@ public record ClusterHost(Path directory) {
   }
 
   /** Fails if a port is in use. Otherwise clients could connect to another process on it. */
-  private static void refuseUsedPort(String name, int port) {
+  static void requireFreePort(String name, int port, String advice) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     } catch (IOException e) {
-      throw new NotServingException("port " + port + " of " + name + " is in use (" + e.getMessage()
-          + "): stop the process that uses it, or choose another --base-port and --dir");
+      throw new NotServingException(
+          "port " + port + " of " + name + " is in use (" + e.getMessage() + "): " + advice);
     }
   }
 

@@ -5,21 +5,30 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** State of the processes of a local cluster at the time of its creation. */
 final class ClusterReport {
   private final ClusterLayout layout;
   private final Map<String, Optional<Long>> pids = new LinkedHashMap<>();
+  private final List<String> retired;
 
-  ClusterReport(ClusterHost cluster, ClusterLayout layout) {
+  /**
+   * @param running returns the process that runs a store or PD
+   * @param retired names of the stores that need not run
+   */
+  ClusterReport(
+      ClusterLayout layout,
+      Function<String, Optional<ProcessHandle>> running,
+      List<String> retired) {
     this.layout = layout;
-    layout
-        .names()
-        .forEach(name -> pids.put(name, cluster.process(name).running().map(ProcessHandle::pid)));
+    this.retired = retired;
+    layout.names().forEach(name -> pids.put(name, running.apply(name).map(ProcessHandle::pid)));
   }
 
   boolean allRun() {
-    return pids.values().stream().allMatch(Optional::isPresent);
+    return pids.entrySet().stream()
+        .allMatch(pid -> pid.getValue().isPresent() || retired.contains(pid.getKey()));
   }
 
   private String address(String name) {
@@ -35,6 +44,9 @@ final class ClusterReport {
       process.put("address", address(name));
       process.put("running", pid.isPresent());
       pid.ifPresent(number -> process.put("pid", number));
+      if (retired.contains(name)) {
+        process.put("retired", true);
+      }
       processes.add(process);
     });
     return Map.of("pd", layout.pdAddresses(), "processes", processes);
@@ -44,7 +56,10 @@ final class ClusterReport {
     List<String> lines = new ArrayList<>();
     pids.forEach((name, pid) -> lines.add(String.format(
         "%-10s %-21s %s",
-        name, address(name), pid.map(number -> "pid " + number).orElse("not running"))));
+        name,
+        address(name),
+        pid.map(number -> "pid " + number).orElse("not running")
+            + (retired.contains(name) ? " (retired)" : ""))));
     return lines;
   }
 }

@@ -74,18 +74,28 @@ final class ClusterStartCommand implements Callable<Integer> {
     settings.putAll(fresh.retention().settings());
     settings.putAll(keySettings());
     ClusterHost cluster = new ClusterHost(directory.toAbsolutePath().normalize());
-    ClusterLayout layout = layout(cluster.layout());
+    DevDirectory dev = new DevDirectory(cluster);
+    dev.requireStopped();
+    if (dev.isAbandoned()) {
+      dev.release();
+    }
+    ClusterLayout wanted = layout(cluster.layout(), dev.layout());
+    ClusterLayout layout = wanted.withStores(Math.max(wanted.stores(), dev.stores()));
     layout.keyFile().ifPresent(ClusterKeyFile::makeIfOwn);
     cluster.write(layout);
     List<String> started = cluster.missing(layout, layout.names());
     ClusterWatchLoop watch = new ClusterWatchLoop(cluster, layout);
-    watch.startInOrder(started, fresh.timeout());
+    watch.startInOrder(started, JavaCommand.likeThisProcess(), fresh.timeout());
     watch.awaitServing(fresh.timeout());
     watch.awaitPlacementDrivers(started, fresh.timeout());
+    List<String> retired = watch.retired();
     output.print(
-        new ClusterReport(cluster, layout).toJson(),
-        out -> out.println("cluster in " + cluster.directory() + ": " + started.size() + " of "
-            + layout.names().size() + " processes started; --pd " + layout.pdAddresses()
+        new ClusterReport(layout, name -> cluster.process(name).running(), retired).toJson(),
+        out -> out.println("cluster in " + cluster.directory() + ": "
+            + started.stream().filter(name -> !retired.contains(name)).count() + " of "
+            + layout.names().size() + " processes started"
+            + (retired.isEmpty() ? "" : "; retired: " + String.join(", ", retired)) + "; --pd "
+            + layout.pdAddresses()
             + "; ready"));
     return ExitCode.OK;
   }
@@ -103,18 +113,21 @@ final class ClusterStartCommand implements Callable<Integer> {
         .orElse(Map.of());
   }
 
-  private ClusterLayout layout(Optional<ClusterLayout> existing) {
+  /** @param ofDev provides the defaults, if {@code dev} has created the cluster */
+  private ClusterLayout layout(Optional<ClusterLayout> existing, Optional<ClusterLayout> ofDev) {
     if (existing.isEmpty()) {
       if (settings.keySet().stream().noneMatch(name -> name.endsWith(".cluster-key"))) {
         // An existing cluster without a key stays without one.
         settings.putAll(ClusterLayout.keySettings(
             ClusterKeyFile.path(directory.toAbsolutePath().normalize())));
       }
-      int count = stores == null ? 3 : stores;
+      int count = stores == null ? ofDev.map(ClusterLayout::stores).orElse(3) : stores;
       return new ClusterLayout(
           count,
-          pds == null ? 1 : pds,
-          basePort == null ? 2379 : basePort,
+          pds == null ? ofDev.map(ClusterLayout::pds).orElse(1) : pds,
+          basePort == null
+              ? ofDev.map(ClusterLayout::basePort).filter(port -> port != 0).orElse(2379)
+              : basePort,
           count,
           fresh.initialRegions(),
           settings,

@@ -41,7 +41,7 @@ final class ClusterStopCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "'quorate dev' runs the cluster in " + directory + ": stop it with Ctrl-C or SIGTERM");
     }
-    // A 'dev' that was killed has left the stores that were added to it.
+    // The added stores of a 'dev' that was killed may still be stopping.
     Optional<ClusterLayout> layout = cluster.layout().or(dev::layout);
     if (layout.isEmpty()) {
       throw new IllegalArgumentException("no cluster found in " + directory + ": check --dir");

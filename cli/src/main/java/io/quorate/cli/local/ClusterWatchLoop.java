@@ -9,12 +9,15 @@ import io.quorate.embedded.NotServingException;
 import io.quorate.embedded.ReadinessLoop;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberStatus;
+import io.quorate.proto.StoreState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -30,15 +33,18 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   public void awaitServing(Duration timeout) {
-    new ReadinessLoop(layout.pdAddresses(), credentials())
-        .awaitStarted(timeout, () -> requireRunning(layout.names()), this::storeProblem);
+    try (QuorateClient client = open()) {
+      new ReadinessLoop(layout.pdAddresses(), credentials())
+          .awaitStarted(
+              timeout, () -> requireRunning(client, layout.names()), () -> storeProblem(client));
+    }
   }
 
   /**
    * Starts the processes. A new store starts when the new store before it has joined, so that PD
    * gives each the number in its name. Returns when the last one has joined.
    */
-  void startInOrder(List<String> names, Duration timeout) {
+  void startInOrder(List<String> names, JavaCommand java, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     List<String> joining = names.stream()
         .filter(name -> !name.startsWith("pd-") && cluster.process(name).isNew())
@@ -47,16 +53,21 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
     List<String> ordered = joining.stream()
         .filter(name -> !layout.servers() || ClusterLayout.numberOf(name) > layout.pds())
         .toList();
-    JavaCommand java = JavaCommand.likeThisProcess();
     List<String> atOnce = names.stream().filter(name -> !ordered.contains(name)).toList();
-    atOnce.forEach(name -> cluster.start(layout, name, java));
+    atOnce.forEach(name -> start(name, java));
     for (String name : ordered) {
       List<String> before = joining.subList(0, joining.indexOf(name));
       awaitJoined(before, atOnce, Duration.ofNanos(deadline - System.nanoTime()));
-      cluster.start(layout, name, java);
+      start(name, java);
     }
     // A cluster that has stores already would serve without the last one.
     awaitJoined(ordered, atOnce, Duration.ofNanos(deadline - System.nanoTime()));
+  }
+
+  private void start(String name, JavaCommand java) {
+    // The cluster needs this placement driver, and a server does not run without a store.
+    boolean needed = layout.servers() && ClusterLayout.numberOf(name) <= layout.pds();
+    cluster.start(layout, name, java, needed ? List.of("--rejoin-if-retired") : List.of());
   }
 
   /**
@@ -98,7 +109,7 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
         if (last.isEmpty()) {
           return;
         }
-        requireRunning(needed);
+        requireRunning(client, needed);
         if (System.nanoTime() - deadline >= 0) {
           throw new NotServingException("the cluster is not ready within --timeout: " + last);
         }
@@ -124,6 +135,7 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
 
   private String notJoined(QuorateClient client, List<String> stores) {
     List<String> listed = client.placement().listStores().join().stream()
+        .filter(store -> store.getStore().getState() != StoreState.RETIRED)
         .map(store -> store.getStore().getClientAddress())
         .toList();
     return stores.stream()
@@ -148,21 +160,46 @@ public record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
         .map(Credentials::system);
   }
 
-  private String storeProblem() {
+  private String storeProblem(QuorateClient client) {
     for (int store = 1; store <= layout.stores(); store++) {
       String problem = HealthPage.problem(layout.storeMetrics(store), "exclude=NOSPACE");
-      if (!problem.isEmpty()) {
+      if (!problem.isEmpty() && !retired(client).contains(layout.storeName(store))) {
         return layout.storeName(store) + ": " + problem;
       }
     }
     return "";
   }
 
-  /** Fails with the last line of its log if one of the processes is not running. */
-  void requireRunning(List<String> names) {
+  /** Returns the processes whose stores PD confirms as retired; none if PD does not respond. */
+  List<String> retired() {
+    try (QuorateClient client = open()) {
+      return retired(client);
+    }
+  }
+
+  private List<String> retired(QuorateClient client) {
+    // A new store may have taken the address of a retired one.
+    Map<String, Boolean> retired =
+        client.placement().listStores().exceptionally(failure -> List.of()).join().stream()
+            .collect(Collectors.toMap(
+                store -> store.getStore().getClientAddress(),
+                store -> store.getStore().getState() == StoreState.RETIRED,
+                Boolean::logicalAnd));
+    return IntStream.rangeClosed(1, layout.stores())
+        .filter(store -> retired.getOrDefault(layout.storeAddress(store), false))
+        .mapToObj(layout::storeName)
+        .toList();
+  }
+
+  /**
+   * Fails with the last line of its log if one of the processes is not running. A retired store is
+   * expected to end at its start.
+   */
+  void requireRunning(QuorateClient client, List<String> names) {
     for (String name : names) {
       ProcessHost process = cluster.process(name);
-      if (process.running().isEmpty()) {
+      if (process.running().isEmpty()
+          && (name.startsWith("pd-") || !retired(client).contains(name))) {
         throw new NotServingException(
             name + " did not start: " + process.lastLogLine() + " (see " + process.logFile() + ")");
       }

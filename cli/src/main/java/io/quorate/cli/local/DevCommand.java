@@ -2,6 +2,7 @@ package io.quorate.cli.local;
 
 import io.quorate.auth.ClusterKey;
 import io.quorate.cli.server.MemoryOptions;
+import io.quorate.cli.server.OwnerLock;
 import io.quorate.cli.server.ProcessLoop;
 import io.quorate.cli.server.ProcessMemory;
 import io.quorate.cli.server.ProcessMeters;
@@ -90,8 +91,7 @@ public final class DevCommand implements Callable<Integer> {
     EmbeddedCluster.Builder builder = EmbeddedCluster.builder().stores(stores).pds(pds);
     if (dataDir != null) {
       // Stores that were added at an earlier run hold replicas. Now they run in this process.
-      stores = Math.max(
-          stores, directory(dataDir).layout().map(ClusterLayout::stores).orElse(0));
+      stores = Math.max(stores, directory(dataDir).stores());
     }
     int shares = stores;
     MemoryBudget budget =
@@ -124,6 +124,10 @@ public final class DevCommand implements Callable<Integer> {
   }
 
   private DevCluster start(EmbeddedCluster.Builder builder) {
+    if (dataDir != null && directory(dataDir).isAbandoned()) {
+      directory(dataDir).release();
+    }
+    requireFreePorts();
     spec.commandLine()
         .getErr()
         .printf(
@@ -133,9 +137,6 @@ public final class DevCommand implements Callable<Integer> {
     Path path = files.cluster().directory();
     Runnable cleanUp = dataDir == null ? () -> Directories.delete(path) : () -> {};
     try {
-      if (files.isAbandoned()) {
-        files.release();
-      }
       if (fresh.key().file().isEmpty()) {
         // Without a key, authentication could not be enabled.
         builder.clusterKey(ClusterKey.read(ClusterKeyFile.makeIfOwn(keyFile(path))));
@@ -149,12 +150,13 @@ public final class DevCommand implements Callable<Integer> {
           ClusterLayout.keySettings(keyFile(path)),
           /* servers= */ false);
       EmbeddedCluster cluster = builder.dataDir(path).start();
-      files.claim(layout);
+      OwnerLock lock = files.claim(layout);
       return new DevCluster(
           console
               ? DevConsole.start(cluster, port == 0 ? 0 : port + CONSOLE_PORT)
               : new DevConsole(cluster, Optional.empty()),
           files,
+          lock,
           cleanUp);
     } catch (RuntimeException e) {
       cleanUp.run();
@@ -162,12 +164,30 @@ public final class DevCommand implements Callable<Integer> {
     }
   }
 
+  /** The error of a store or PD would recommend options that this command does not have. */
+  private void requireFreePorts() {
+    if (port == 0) {
+      return;
+    }
+    PortPlan ports = new PortPlan(port);
+    String advice =
+        "if a cluster runs there, use it or stop it; for a second one, choose another --port";
+    for (int store = 1; store <= stores; store++) {
+      ClusterHost.requireFreePort("store " + store, ports.storeClients(store), advice);
+      ClusterHost.requireFreePort("store " + store, ports.storePeers(store), advice);
+    }
+    for (int pd = 1; pd <= pds; pd++) {
+      ClusterHost.requireFreePort("placement driver " + pd, ports.pd(pd), advice);
+    }
+  }
+
   /** What this command runs. The added stores stop first, while PD still responds. */
-  private record DevCluster(DevConsole page, DevDirectory files, Runnable cleanUp)
+  private record DevCluster(DevConsole page, DevDirectory files, OwnerLock lock, Runnable cleanUp)
       implements AutoCloseable {
     @Override
     public void close() {
-      try (page) {
+      try (page;
+          lock) {
         files.release();
       }
       cleanUp.run();
@@ -202,6 +222,10 @@ public final class DevCommand implements Callable<Integer> {
           .append('\n');
     }
     for (int store = 1; store <= stores; store++) {
+      if (cluster.store(store).isEmpty()) {
+        text.append("store ").append(store).append("  retired\n");
+        continue;
+      }
       text.append("store ")
           .append(store)
           .append("  clients ")

@@ -1,5 +1,7 @@
 package io.quorate.cli.local;
 
+import io.quorate.cli.server.OwnerLock;
+import io.quorate.embedded.NotServingException;
 import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,9 +44,40 @@ record DevDirectory(ClusterHost cluster) {
         && owner().isEmpty();
   }
 
-  /** Records that this process runs the cluster. */
-  void claim(ClusterLayout layout) {
+  /** Records that this process runs the cluster. Added stores end when the lock is closed. */
+  OwnerLock claim(ClusterLayout layout) {
+    OwnerLock lock = OwnerLock.acquire(lockFile());
     write(layout, Optional.of(ProcessHandle.current()));
+    return lock;
+  }
+
+  /** Returns the command for a store that ends with {@code dev}. */
+  JavaCommand storeCommand() {
+    return JavaCommand.likeThisProcess()
+        .withVariable(OwnerLock.VARIABLE, lockFile().toString());
+  }
+
+  private Path lockFile() {
+    return cluster.directory().resolve("dev.lock");
+  }
+
+  /** Fails if {@code dev} is running. */
+  void requireStopped() {
+    owner().ifPresent(process -> {
+      throw new NotServingException(
+          "'quorate dev' already runs the cluster in " + cluster.directory() + ", with pid "
+              + process.pid() + ": use that cluster, or stop it with Ctrl-C or SIGTERM");
+    });
+  }
+
+  /**
+   * Returns the number of stores so far. Both {@code dev} and {@code cluster start} may have run
+   * the directory, and each must start the stores that were added to the other.
+   */
+  int stores() {
+    return Math.max(
+        layout().map(ClusterLayout::stores).orElse(0),
+        cluster.layout().map(ClusterLayout::stores).orElse(0));
   }
 
   /** Records added stores. */
@@ -60,12 +93,15 @@ record DevDirectory(ClusterHost cluster) {
     });
   }
 
-  private Optional<ProcessHandle> owner() {
+  /** Returns the process of {@code dev} if it is running. */
+  Optional<ProcessHandle> owner() {
     return text()
         .map(OWNER::matcher)
         .filter(Matcher::find)
         .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.group(1))))
         // Another program may have received the pid of a process that was killed.
+        // In a container, the next 'dev' itself receives it.
+        .filter(process -> !process.equals(ProcessHandle.current()))
         .filter(process -> ProcessHost.arguments(process).contains("dev"));
   }
 

@@ -17,12 +17,6 @@ public record JavaCommand(List<String> prefix) {
   private static final String MAIN_CLASS = "io.quorate.cli.Quorate";
 
   /**
-   * Starts a new session, so that Ctrl-C and the end of the terminal do not stop processes that
-   * outlive the command.
-   */
-  private static final Path SETSID = Path.of("/usr/bin/setsid");
-
-  /**
    * System property with JVM options for processes that are started without the launcher, as in
    * tests.
    */
@@ -42,8 +36,8 @@ public record JavaCommand(List<String> prefix) {
   /** Returns the command line with which this process was started. */
   public static JavaCommand likeThisProcess() {
     List<String> prefix = new ArrayList<>();
-    if (Files.isExecutable(SETSID) && !Boolean.getBoolean(ATTACHED)) {
-      prefix.add(SETSID.toString());
+    if (!Boolean.getBoolean(ATTACHED)) {
+      prefix.addAll(detach(Path.of("/usr/bin/setsid")));
     }
     Optional<Path> launcher = Optional.ofNullable(System.getProperty("quorate.launcher"))
         .map(Path::of)
@@ -67,13 +61,27 @@ public record JavaCommand(List<String> prefix) {
   }
 
   /**
+   * Returns the words that protect a command from Ctrl-C, Ctrl-Z and the end of the terminal, and
+   * keep its pid. macOS has no {@code setsid}. There the command ignores these signals: the JVM
+   * installs no handler for a signal that is ignored at its start.
+   */
+  static List<String> detach(Path setsid) {
+    return Files.isExecutable(setsid)
+        ? List.of(setsid.toString())
+        : List.of("/bin/sh", "-c", "trap '' HUP INT QUIT TSTP; exec \"$@\"", "sh");
+  }
+
+  /**
    * Returns the command with further options of the JVM. The variable reaches it with and without
    * the launcher.
    */
   public JavaCommand with(String options) {
+    return withVariable("JDK_JAVA_OPTIONS", options);
+  }
+
+  JavaCommand withVariable(String name, String value) {
     return new JavaCommand(
-        Stream.concat(Stream.of("env", "JDK_JAVA_OPTIONS=" + options), prefix.stream())
-            .toList());
+        Stream.concat(Stream.of("env", name + "=" + value), prefix.stream()).toList());
   }
 
   public List<String> quorate(List<String> arguments) {

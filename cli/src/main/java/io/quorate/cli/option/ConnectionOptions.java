@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -32,10 +33,10 @@ public final class ConnectionOptions {
   @Option(
       names = "--pd",
       paramLabel = "HOST:PORT,…",
-      defaultValue = "${env:QUORATE_PD:-" + DEFAULT_PD + "}",
-      description =
-          "Placement drivers of the cluster. Default: QUORATE_PD, else " + DEFAULT_PD + ".")
-  private String pd = "";
+      defaultValue = "${env:QUORATE_PD}",
+      description = "Placement drivers or servers of the cluster. Default: QUORATE_PD, else "
+          + DEFAULT_PD + " or a server on " + LocalAddress.SERVER + ".")
+  private @Nullable String pd;
 
   @Option(
       names = "--timeout",
@@ -84,12 +85,18 @@ public final class ConnectionOptions {
   /** Returns the properties for {@link #of}. They contain the password. */
   public Map<String, String> properties() {
     Map<String, String> properties = new HashMap<>(tls.properties());
+    // YCSB starts a cluster of its own rather than fill a server that the user has not named.
+    String named = pd == null ? DEFAULT_PD : pd;
     properties.putAll(
-        Map.of(PD, pd, TIMEOUT, timeout.toMillis() + "ms", USER, login(), NAMESPACE, namespace));
+        Map.of(PD, named, TIMEOUT, timeout.toMillis() + "ms", USER, login(), NAMESPACE, namespace));
     return properties;
   }
 
-  public String pd() {
+  /** Returns the addresses of the cluster. Looks for a local one at most once. */
+  public synchronized String pd() {
+    if (pd == null) {
+      pd = LocalAddress.find();
+    }
     return pd;
   }
 
@@ -121,7 +128,7 @@ public final class ConnectionOptions {
 
   /** Same as {@link #open()} with a changed configuration. */
   public QuorateClient open(UnaryOperator<ClientConfig> change) {
-    return QuorateClient.open(change.apply(config(pd, login())), namespace);
+    return QuorateClient.open(change.apply(config(pd(), login())), namespace);
   }
 
   /** Opens a client of any cluster, with the timeout and the certificates of these options. */

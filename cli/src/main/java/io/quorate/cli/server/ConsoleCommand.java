@@ -1,6 +1,8 @@
 package io.quorate.cli.server;
 
 import io.quorate.cli.option.ClientTlsOptions;
+import io.quorate.cli.option.ConnectionOptions;
+import io.quorate.cli.option.LocalAddress;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsPolicy;
@@ -56,9 +58,10 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--pd",
       paramLabel = "HOST:PORT,…",
-      defaultValue = "${env:QUORATE_PD:-127.0.0.1:2381}",
-      description = "Placement drivers of the cluster. Default: QUORATE_PD, else 127.0.0.1:2381.")
-  private String pd = "";
+      defaultValue = "${env:QUORATE_PD}",
+      description = "Placement drivers or servers of the cluster. Default: QUORATE_PD, else "
+          + ConnectionOptions.DEFAULT_PD + " or a server on " + LocalAddress.SERVER + ".")
+  private @Nullable String pd;
 
   @Option(
       names = "--timeout",
@@ -78,7 +81,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     ConsoleConfig config = new ConsoleConfig(
         HostPort.parse("--listen", listen),
         ClientTlsOptions.identity("--cert-file", certFile, "--key-file", keyFile),
-        ClientConfig.of(pd)
+        ClientConfig.of(pd == null ? LocalAddress.find() : pd)
             .withTimeouts(timeout, timeout.dividedBy(4))
             .withTransport(tls.transport()));
     TlsPolicy policy = protocols.policy().build();

@@ -75,6 +75,7 @@ public final class StoreRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    OwnerLock.exitWithOwner();
     server.tls().apply();
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
     StoreConfig parsed = config().withDatabase(store.database(raft.database(budget)));

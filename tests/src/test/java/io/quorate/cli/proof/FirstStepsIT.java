@@ -4,58 +4,82 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.Launcher;
+import io.quorate.cli.local.ClusterHost;
+import io.quorate.cli.local.ProcessHost;
 import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the lines of the README's "First steps" in their order in a shell, with other ports and a
- * shorter benchmark.
+ * Runs the commands of the README in their order in a shell, with other ports and a shorter
+ * benchmark. Then starts their cluster again.
  */
 class FirstStepsIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private final int port = FreeBase.port();
+  private final int port = FreeBase.port(40);
+  private final List<Process> clusters = new ArrayList<>();
 
   @TempDir
   Path directory;
 
   @Test
-  void everyLineSucceeds() throws Exception {
-    String readme = Files.readString(ROOT.resolve("README.md"));
-    int from = readme.indexOf("## First steps");
-    String section = readme.substring(from, readme.indexOf("\n## ", from));
-    Matcher dev = Pattern.compile("`(\\./quorate dev[^`]*)`").matcher(section);
-    assertThat(dev.find()).isTrue();
-    List<String> lines = section
-        .lines()
-        .filter(line -> line.startsWith("    "))
-        .map(String::strip)
+  void everyLineSucceedsAndTheClusterStartsAgain() throws Exception {
+    List<String> lines = Files.readAllLines(ROOT.resolve("README.md")).stream()
+        .filter(line -> line.matches(" *(\\$ )?(\\./quorate|etcdctl) .*"))
+        .map(line -> line.replaceFirst(" *(\\$ )?", ""))
         .toList();
-    assertThat(lines).hasSizeGreaterThan(5);
+    assertThat(lines).hasSizeGreaterThan(15).first().asString().startsWith("./quorate dev ");
+    String dev = lines.get(0) + " --no-console --timeout 3m --port " + port;
 
-    Path log = directory.resolve("dev.log");
-    Process cluster = start(dev.group(1) + " --no-console --data-dir data --port " + port, log);
-    try {
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> !cluster.isAlive() || Files.readString(log).contains("ready\n"));
-      assertThat(cluster.isAlive()).as(Files.readString(log)).isTrue();
-      for (String line : lines) {
-        run(line.replace("127.0.0.1:2379", "127.0.0.1:" + port).replace(" 100000", " 200"));
-      }
-    } finally {
+    Process cluster = startCluster(dev, "dev.log");
+    for (String line : lines.subList(1, lines.size())) {
+      run(line.replace("127.0.0.1:2379", "127.0.0.1:" + port)
+          .replace(" 20000", " 200")
+          .replace("cluster add", "cluster add --timeout 3m"));
+    }
+    await().atMost(TIMEOUT).until(() -> read("demo/store-4.log").contains("store is retired"));
+    ProcessHost added = new ClusterHost(directory.resolve("demo")).process("store-4");
+    assertThat(added.running()).isPresent();
+    cluster.destroyForcibly().waitFor();
+    await("the added store ends with a killed dev")
+        .atMost(TIMEOUT)
+        .until(() -> added.running().isEmpty());
+    assertThat(read("demo/store-4.log")).doesNotContain(" ERROR ");
+
+    startCluster(dev, "again.log");
+    assertThat(read("again.log")).contains("store 4  retired");
+    run("./quorate get visits");
+    assertThat(read("line.log").lines()).contains("1");
+  }
+
+  @AfterEach
+  void stopTheClusters() throws InterruptedException {
+    new ClusterHost(directory.resolve("demo")).process("store-4").stop(Duration.ZERO);
+    for (Process cluster : clusters) {
       cluster.destroyForcibly().waitFor();
     }
+  }
+
+  private Process startCluster(String line, String log) throws IOException {
+    Process cluster = start(line, directory.resolve(log));
+    clusters.add(cluster);
+    await().atMost(TIMEOUT).until(() -> !cluster.isAlive() || read(log).contains("ready\n"));
+    assertThat(cluster.isAlive()).as(read(log)).isTrue();
+    return cluster;
+  }
+
+  private String read(String file) throws IOException {
+    return Files.readString(directory.resolve(file));
   }
 
   private void run(String line) throws Exception {
@@ -90,6 +114,9 @@ class FirstStepsIT {
         .redirectOutput(log.toFile());
     shell.environment().put("QUORATE_PD", "127.0.0.1:" + (port + 2));
     shell.environment().putAll(Launcher.quickStart());
+    shell
+        .environment()
+        .merge("QUORATE_JAVA_OPTS", " -Dquorate.process.attached=true", String::concat);
     return shell.start();
   }
 }

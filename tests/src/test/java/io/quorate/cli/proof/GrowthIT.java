@@ -13,6 +13,8 @@ import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,6 +100,17 @@ class GrowthIT {
   }
 
   @Test
+  void devNamesItsOwnOptionIfAPortIsInUse() throws IOException {
+    try (ServerSocket other = new ServerSocket(port + 2, 0, InetAddress.getLoopbackAddress())) {
+      Result refused = quorate("dev --port " + port);
+      assertThat(refused.exitCode).isEqualTo(ExitCode.NOT_STARTED);
+      assertThat(refused.text)
+          .contains("port " + other.getLocalPort(), "--port")
+          .doesNotContain("--listen");
+    }
+  }
+
+  @Test
   void aRestartedServerIsReadyOnlyWithItsPlacementDriver() {
     String start = "cluster start --dir " + cluster() + " --timeout 3m";
     succeeds(start + " --servers --pds 3 --base-port " + port);
@@ -109,6 +122,7 @@ class GrowthIT {
           .hasSize(3)
           .allMatch(MemberStatus::getUp);
     }
+    assertThat(cluster().resolve("server-3.log")).content().contains("connected to pd: pd=");
   }
 
   @Test
@@ -132,6 +146,13 @@ class GrowthIT {
       assertThat(refused.exitCode).isEqualTo(ExitCode.NOT_STARTED);
       assertThat(refused.text).contains("rejected this store", "--cluster-key");
     }
+
+    succeeds("store drain 3 --wait" + pd);
+    new ClusterHost(cluster()).process("store-3").stop(Duration.ZERO);
+    assertThat(succeeds("cluster status --dir " + cluster())).contains("not running (retired)");
+    succeeds("cluster stop --dir " + cluster());
+    assertThat(succeeds("cluster start" + options))
+        .contains("3 of 4 processes started; retired: store-3;");
 
     succeeds("cluster stop --dir " + cluster());
     assertThat(quorate("cluster add" + options).text).contains("start it first");

@@ -1,0 +1,29 @@
+package io.quorate.cli.option;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import org.junit.jupiter.api.Test;
+
+class LocalAddressTest {
+  @Test
+  void aServerIsUsedOnlyIfNoPlacementDriverListens() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket first = new ServerSocket(0, 0, loopback);
+        ServerSocket second = new ServerSocket(0, 0, loopback);
+        Socket reserved = new Socket()) {
+      reserved.bind(new InetSocketAddress(loopback, 0));
+      String pd = "127.0.0.1:" + first.getLocalPort();
+      String server = "127.0.0.1:" + second.getLocalPort();
+      String closed = "127.0.0.1:" + reserved.getLocalPort();
+
+      assertThat(LocalAddress.find(pd, server)).isEqualTo(pd);
+      assertThat(LocalAddress.find(closed, server)).isEqualTo(closed + "," + server);
+      assertThat(LocalAddress.find(closed, closed)).isEqualTo(closed);
+    }
+  }
+}
