@@ -87,8 +87,8 @@ final class ClusterStartCommand implements Callable<Integer> {
     ClusterWatchLoop watch = new ClusterWatchLoop(cluster, layout);
     watch.startInOrder(started, JavaCommand.likeThisProcess(), fresh.timeout());
     watch.awaitServing(fresh.timeout());
-    watch.awaitPlacementDrivers(started, fresh.timeout());
     List<String> retired = watch.retired();
+    watch.awaitPlacementDrivers(started, fresh.timeout());
     output.print(
         new ClusterReport(layout, name -> cluster.process(name).running(), retired).toJson(),
         out -> out.println("cluster in " + cluster.directory() + ": "

@@ -7,6 +7,7 @@ import io.quorate.cli.Launcher;
 import io.quorate.cli.local.ClusterHost;
 import io.quorate.cli.local.ProcessHost;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the commands of the README in their order in a shell, with other ports and a shorter
  * benchmark. Then starts their cluster again.
  */
+@StartsProcesses
 class FirstStepsIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

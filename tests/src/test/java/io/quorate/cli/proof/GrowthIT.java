@@ -10,6 +10,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.proto.MemberStatus;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Adds stores to local clusters. */
+@StartsProcesses
 class GrowthIT {
   private final int port = FreeBase.port(60);
 
