@@ -24,7 +24,7 @@ final class OperatorTable {
                 each.getPlannedBy().equals("operator") ? "command" : each.getPlannedBy()),
             Table.millis(runs ? each.getAgeMs() : each.getTookMs(), ""),
             steps(each));
-        table.note(each.getWhy() + (each.getNote().isEmpty() ? "" : "; " + each.getNote()));
+        table.detail(each.getWhy() + (each.getNote().isEmpty() ? "" : "; " + each.getNote()));
       }
       table.print(out);
     });

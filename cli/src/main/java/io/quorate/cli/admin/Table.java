@@ -20,7 +20,7 @@ final class Table {
    */
   record Cell(String piped, String readable, boolean number) {}
 
-  private record Row(List<Cell> cells, List<String> notes) {}
+  private record Row(List<Cell> cells, List<String> details) {}
 
   private final String pipedFormat;
   private final List<Row> rows = new ArrayList<>();
@@ -56,8 +56,8 @@ final class Table {
   }
 
   /** Adds an indented line below the last row. */
-  void note(String text) {
-    rows.get(rows.size() - 1).notes.add("  " + text);
+  void detail(String text) {
+    rows.get(rows.size() - 1).details.add("  " + text);
   }
 
   void print(PrintWriter out) {
@@ -71,7 +71,7 @@ final class Table {
       String line = format.formatted(
           row.cells.stream().map(terminal ? Cell::readable : Cell::piped).toArray());
       lines.add(terminal ? line.stripTrailing() : line);
-      lines.addAll(row.notes);
+      lines.addAll(row.details);
     }
     return lines;
   }

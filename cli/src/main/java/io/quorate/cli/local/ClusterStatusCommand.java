@@ -47,11 +47,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
     long pds = IntStream.rangeClosed(1, layout.pds())
         .filter(member -> running.apply(layout.pdName(member)).isPresent())
         .count();
-    boolean asksPd = layout.basePort() != 0
+    boolean queriesPd = layout.basePort() != 0
         && pds > layout.pds() / 2
         && (owner.isPresent() || !new ClusterReport(layout, running, List.of()).allRun());
     ClusterReport report = new ClusterReport(
-        layout, running, asksPd ? new ClusterWatchLoop(cluster, layout).retired() : List.of());
+        layout, running, queriesPd ? new ClusterWatchLoop(cluster, layout).retired() : List.of());
     output.print(report.toJson(), out -> report.lines().forEach(out::println));
     return report.allRun() ? ExitCode.OK : ExitCode.NO;
   }

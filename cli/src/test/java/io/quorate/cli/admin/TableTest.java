@@ -11,7 +11,7 @@ class TableTest {
     Table table = new Table("%-6s %-10s %-7s %s")
         .row("name", "used", Table.text("ms", "time"), "labels")
         .row("a-long-name", Table.bytes(10_141_078_424L), Table.millis(126_392, ""), "100%");
-    table.note("a note that is longer than every column");
+    table.detail("a note that is longer than every column");
     return table.row("b", Table.bytes(7), Table.millis(15, ""), Table.text("{}", "-"));
   }
 
