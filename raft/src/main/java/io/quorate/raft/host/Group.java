@@ -91,8 +91,14 @@ final class Group implements GroupMachine.Events {
     this.meta =
         new SharedMetaStorage(host.database(), id, host.peers(), () -> listener.beforeTermChange());
     this.storage = new SharedLogStorage(host.database(), id, host.peers());
-    this.snapshots =
-        new GroupSnapshots(id, host.peers(), host.database(), host.states(), host.ranges(), kind);
+    this.snapshots = new GroupSnapshots(
+        id,
+        host.peers(),
+        host.database(),
+        host.states(),
+        host.ranges(),
+        kind,
+        host.liveness()::isRefusing);
     this.leadership = new LeadershipView(self, meta::promisedTerm);
     this.machine = new GroupMachine<>(id, user, kind, host.config(), this, host.metrics());
     this.reads = new GroupReads(this, host);
@@ -228,6 +234,7 @@ final class Group implements GroupMachine.Events {
   boolean stop() {
     ready = false;
     timers.pause();
+    snapshots.gate().stop();
     CountDownLatch down = new CountDownLatch(1);
     node.shutdown(status -> down.countDown());
     boolean isDown = false;
@@ -251,6 +258,7 @@ final class Group implements GroupMachine.Events {
 
   private void end(String reason) {
     ended = reason;
+    snapshots.gate().stop();
     listener.beforeTermChange();
     notLeading();
     // The leader must notice that this follower no longer responds.
@@ -310,6 +318,10 @@ final class Group implements GroupMachine.Events {
    */
   void whenApplied(Consumer<Boolean> waiter) {
     applied.await(committedIndex(), waiter);
+  }
+
+  GroupSnapshots snapshots() {
+    return snapshots;
   }
 
   Followers followers() {

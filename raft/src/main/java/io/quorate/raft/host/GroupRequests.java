@@ -27,6 +27,7 @@ import io.quorate.raft.storage.SharedMetaStorage;
 import io.quorate.raft.transport.Inbound.Answers;
 import io.quorate.raft.transport.MessageTypes;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,8 @@ final class GroupRequests {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRequests.class);
   /** Maximum number of queued requests for one group. A leader has at most 256 pending appends. */
   private static final int QUEUE = 1024;
+
+  private static final String INSTALLING = "the replica is receiving a snapshot";
 
   private record Append(long callId, AppendEntriesRequest request, int bytes, Answers responder) {}
 
@@ -70,7 +73,7 @@ final class GroupRequests {
   }
 
   /** Handles a request of jraft. Never blocks. */
-  void accept(RaftMessage message, Answers responder) {
+  void accept(long fromStore, RaftMessage message, Answers responder) {
     long callId = message.getCallId();
 
     guarded(callId, responder, () -> {
@@ -78,7 +81,11 @@ final class GroupRequests {
       if (!isAdmitted(request)) {
         responder.refuse(callId, host.participation().reason());
       } else if (request instanceof AppendEntriesRequest append) {
-        enqueue(new Append(callId, append, message.getPayload().size(), responder));
+        if (group.snapshots().gate().admitsAppend(fromStore, System.nanoTime())) {
+          enqueue(new Append(callId, append, message.getPayload().size(), responder));
+        } else {
+          responder.refuse(callId, INSTALLING);
+        }
       } else if (request instanceof InstallSnapshotRequest install) {
         host.installs()
             .execute(() -> guarded(callId, responder, () -> install(callId, install, responder)));
@@ -149,12 +156,21 @@ final class GroupRequests {
   }
 
   private void install(long callId, InstallSnapshotRequest request, Answers responder) {
-    Message response = node.handleInstallSnapshot(
-        request,
-        new RpcRequestClosure(
-            new Reply(callId, responder), InstallSnapshotResponse.getDefaultInstance()));
-    if (response != null) {
-      responder.answer(callId, response);
+    Optional<Runnable> openGate = group.snapshots().admit(request);
+    if (openGate.isEmpty()) {
+      responder.refuse(callId, INSTALLING);
+      return;
+    }
+    Reply reply = new Reply(callId, responder, openGate.get());
+    try {
+      Message response = node.handleInstallSnapshot(
+          request, new RpcRequestClosure(reply, InstallSnapshotResponse.getDefaultInstance()));
+      if (response != null) {
+        reply.sendResponse(response);
+      }
+    } catch (RuntimeException e) {
+      openGate.get().run();
+      throw e;
     }
   }
 
@@ -191,13 +207,15 @@ final class GroupRequests {
   RaftHeartbeatResponse onHeartbeat(RaftHeartbeat raftHeartbeat, long fromStore, long epoch) {
     Sleep sleep = group.sleep().state();
     sleep.onMessage(fromStore, GroupSleep.now());
+    // Index 0 matches every log and commits nothing. A mismatch would count as silence.
+    boolean installing = group.snapshots().gate().isClosed();
     AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
         .setGroupId(node.getGroupId())
         .setServerId(leader(fromStore, raftHeartbeat.getFromReplica()))
         .setPeerId(group.peer().toString())
         .setTerm(raftHeartbeat.getTerm())
-        .setPrevLogIndex(raftHeartbeat.getPreviousIndex())
-        .setPrevLogTerm(raftHeartbeat.getPreviousTerm())
+        .setPrevLogIndex(installing ? 0 : raftHeartbeat.getPreviousIndex())
+        .setPrevLogTerm(installing ? 0 : raftHeartbeat.getPreviousTerm())
         .setCommittedIndex(raftHeartbeat.getCommittedIndex())
         .build();
     Message response = node.handleAppendEntriesRequest(
@@ -209,6 +227,7 @@ final class GroupRequests {
       firstCommitted = raftHeartbeat.getCommittedIndex();
     }
     boolean asleep = raftHeartbeat.getSleep()
+        && !installing
         && reply.getSuccess()
         && reply.getLastIndex() == raftHeartbeat.getPreviousIndex()
         && sleep.accept(fromStore, epoch, raftHeartbeat.getTerm(), GroupSleep.now());
@@ -297,9 +316,15 @@ final class GroupRequests {
   }
 
   /** Receives a response that jraft sends later. */
-  private record Reply(long callId, Answers responder) implements RpcContext {
+  private record Reply(long callId, Answers responder, Runnable beforeResponse)
+      implements RpcContext {
+    Reply(long callId, Answers responder) {
+      this(callId, responder, () -> {});
+    }
+
     @Override
     public void sendResponse(Object response) {
+      beforeResponse.run();
       responder.answer(callId, (Message) response);
     }
 

@@ -122,7 +122,7 @@ final class HostInbound implements Inbound {
               + message.getToReplica());
     } else {
       group.sleep().state().onMessage(fromStore, GroupSleep.now());
-      group.requests().accept(message, responder);
+      group.requests().accept(fromStore, message, responder);
     }
   }
 

@@ -49,6 +49,12 @@ final class SleepScanner {
   /** The other stores with a member of one of this host's groups. */
   private volatile Set<Long> partners = Set.of();
 
+  /**
+   * The further stores that lead an empty replica, which knows no members. Without store
+   * heartbeats, a leader that fell asleep during a gap would not notice its end.
+   */
+  private volatile Set<Long> leadersOfEmpty = Set.of();
+
   SleepScanner(RaftConfig config, Map<Long, Group> groups, StoreLiveness liveness) {
     this.liveness = liveness;
     this.self = config.storeId();
@@ -63,6 +69,7 @@ final class SleepScanner {
    */
   void tick(RaftTransport transport) {
     partners.forEach(transport::sendStoreHeartbeat);
+    leadersOfEmpty.forEach(transport::sendStoreHeartbeat);
     scanSoon();
   }
 
@@ -87,11 +94,15 @@ final class SleepScanner {
     List<WakeOrder.Due<Group>> due = new ArrayList<>();
     boolean full = isFullScanDue(now);
     Set<Long> stores = new HashSet<>(full ? Set.of() : partners);
+    Set<Long> leaders = new HashSet<>();
     for (Group group : groups.values()) {
       if (group.ready() && (full || !group.sleep().state().isAsleep())) {
         Membership members = group.membership();
         members.voters().forEach(member -> stores.add(member.store()));
         members.learners().forEach(member -> stores.add(member.store()));
+        if (!group.hasBase()) {
+          group.leadership().lastFollowed().ifPresent(leader -> leaders.add(leader.store()));
+        }
         group.sleep().check(now).ifPresent(reason -> due.add(new WakeOrder.Due<>(group, reason)));
       }
     }
@@ -101,6 +112,8 @@ final class SleepScanner {
     }
     stores.remove(self);
     partners = stores;
+    leaders.removeAll(stores);
+    leadersOfEmpty = leaders;
     firstElections
         .entrySet()
         .removeIf(woken -> woken.getKey().leadership().leader().isPresent()

@@ -180,14 +180,31 @@ public final class RaftTransport implements AutoCloseable {
       long timeoutMillis,
       SnapshotFetching fetching,
       Consumer<SnapshotPiece> sink) {
+    fetch(
+        store,
+        SnapshotFetch.newBuilder().setGroupId(group).setNumber(number).build(),
+        timeoutMillis,
+        fetching,
+        sink);
+  }
+
+  /**
+   * Same, for a request that may continue a download.
+   *
+   * @throws BrokenFetchException if the stream fails
+   */
+  public void fetch(
+      long store,
+      SnapshotFetch request,
+      long timeoutMillis,
+      SnapshotFetching fetching,
+      Consumer<SnapshotPiece> sink) {
     String address = addresses
         .address(store)
         .orElseThrow(
             () -> new IllegalStateException("the address of store " + store + " is unknown"));
-    SnapshotFetch wanted = SnapshotFetch.newBuilder()
+    SnapshotFetch wanted = request.toBuilder()
         .setEnvelope(Handshake.to(store, addresses.incarnation(store), self).getEnvelope())
-        .setGroupId(group)
-        .setNumber(number)
         .setAcceptsChunks(true)
         .build();
     fetching.run(channels.open(address), wanted, timeoutMillis, sink);

@@ -41,6 +41,8 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     void ended(long store);
   }
 
+  private record Receiver(long store, long group) {}
+
   private final StoreIdentity self;
   private final TransportConfig config;
   private final PeerAddresses others;
@@ -48,6 +50,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
   private final Executor executor;
   private final Listener listener;
   private final Map<Long, Incoming> streams = new ConcurrentHashMap<>();
+  private final Map<Receiver, SnapshotResponse> downloads = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   RaftTransportService(
@@ -72,12 +75,16 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
 
   @Override
   public void fetchSnapshot(SnapshotFetch request, StreamObserver<SnapshotPiece> response) {
-    SnapshotResponse out = new SnapshotResponse((ServerCallStreamObserver<SnapshotPiece>) response);
+    Receiver receiver = new Receiver(request.getEnvelope().getFromStore(), request.getGroupId());
+    SnapshotResponse out = new SnapshotResponse(
+        (ServerCallStreamObserver<SnapshotPiece>) response,
+        ended -> downloads.remove(receiver, ended));
     Optional<String> mismatch = Handshake.mismatch(
         RaftFrame.newBuilder().setEnvelope(request.getEnvelope()).build(), self, 0, others);
     if (mismatch.isPresent() || closed) {
       out.refuse(mismatch.orElse("store is stopping"));
     } else {
+      Optional.ofNullable(downloads.put(receiver, out)).ifPresent(SnapshotResponse::replace);
       inbound.snapshot(request, out);
     }
   }

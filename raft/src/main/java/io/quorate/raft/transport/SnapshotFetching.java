@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Downloads one snapshot on its own connection. Blocks the calling thread; any other thread may
- * cancel it. For a single use.
+ * Downloads one snapshot, on one connection after the other. Blocks the calling thread; any other
+ * thread may cancel it for good.
  *
  * @hidden
  */
@@ -22,15 +22,16 @@ public final class SnapshotFetching {
   private final Context.CancellableContext context = Context.ROOT.withCancellation();
 
   /**
-   * Passes the pieces to the sink in order. Throws IllegalStateException if the transfer fails or
-   * the sink throws.
+   * Passes the pieces to the sink in order. Throws {@link BrokenFetchException} if the stream
+   * fails.
    */
   void run(
       ManagedChannel channel,
       SnapshotFetch wanted,
       long timeoutMillis,
       Consumer<SnapshotPiece> sink) {
-    Context before = context.attach();
+    Context.CancellableContext call = context.withCancellation();
+    Context before = call.attach();
     try {
       Iterator<SnapshotPiece> pieces = RaftTransportGrpc.newBlockingStub(channel)
           .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
@@ -39,10 +40,10 @@ public final class SnapshotFetching {
         sink.accept(pieces.next());
       }
     } catch (StatusRuntimeException e) {
-      throw new IllegalStateException("the sender reported: " + e.getStatus().getDescription(), e);
+      throw new BrokenFetchException("the sender reported: " + e.getStatus().getDescription(), e);
     } finally {
-      context.detach(before);
-      context.cancel(null);
+      call.detach(before);
+      call.cancel(null);
       channel.shutdownNow();
     }
   }

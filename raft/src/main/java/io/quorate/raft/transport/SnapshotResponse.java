@@ -6,6 +6,7 @@ import io.quorate.proto.SnapshotPiece;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /**
  * The response stream of a snapshot download. gRPC's thread creates it, and the sending thread uses
@@ -18,10 +19,25 @@ final class SnapshotResponse implements SnapshotOutput {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  SnapshotResponse(ServerCallStreamObserver<SnapshotPiece> response) {
+  private final Consumer<SnapshotResponse> onEnd;
+  private volatile boolean replaced;
+
+  SnapshotResponse(
+      ServerCallStreamObserver<SnapshotPiece> response, Consumer<SnapshotResponse> onEnd) {
+    this.onEnd = onEnd;
     this.response = response;
     response.setOnReadyHandler(this::wake);
     response.setOnCancelHandler(this::wake);
+  }
+
+  /** Frees the sending thread, since the receiver has given this connection up. */
+  void replace() {
+    replaced = true;
+    wake();
+  }
+
+  private boolean isDisconnected() {
+    return replaced || response.isCancelled();
   }
 
   private void wake() {
@@ -38,7 +54,7 @@ final class SnapshotResponse implements SnapshotOutput {
     lock.lock();
     try {
       long left = TimeUnit.SECONDS.toNanos(STALL_SECONDS);
-      while (!response.isReady() && !response.isCancelled()) {
+      while (!response.isReady() && !isDisconnected()) {
         if (left <= 0) {
           throw new IllegalStateException("snapshot receiver timed out");
         }
@@ -47,7 +63,7 @@ final class SnapshotResponse implements SnapshotOutput {
     } finally {
       lock.unlock();
     }
-    if (response.isCancelled()) {
+    if (isDisconnected()) {
       throw new IllegalStateException("snapshot receiver disconnected");
     }
     response.onNext(piece);
@@ -55,11 +71,13 @@ final class SnapshotResponse implements SnapshotOutput {
 
   @Override
   public void end() {
+    onEnd.accept(this);
     response.onCompleted();
   }
 
   @Override
   public void refuse(String reason) {
+    onEnd.accept(this);
     if (!response.isCancelled()) {
       response.onError(Status.UNAVAILABLE.withDescription(reason).asRuntimeException());
     }

@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.quorate.proto.RaftTransportGrpc;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Drops all messages to and from isolated stores without closing their connections. Thread-safe.
  */
 final class Partition {
+  private final Set<ClientCall<?, ?>> downloads = ConcurrentHashMap.newKeySet();
   private final Set<Long> cut = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> droppedBytes = new ConcurrentHashMap<>();
 
@@ -33,6 +35,11 @@ final class Partition {
     cut.remove(store);
   }
 
+  /** Ends the streams of all running snapshot downloads. */
+  void breakDownloads() {
+    downloads.forEach(call -> call.cancel("broken by the test", null));
+  }
+
   void heal() {
     cut.clear();
   }
@@ -46,7 +53,11 @@ final class Partition {
       @Override
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        return new Call<>(next.newCall(method, options), from, to);
+        ClientCall<Q, A> call = new Call<>(next.newCall(method, options), from, to);
+        if (method.equals(RaftTransportGrpc.getFetchSnapshotMethod())) {
+          downloads.add(call);
+        }
+        return call;
       }
     };
   }

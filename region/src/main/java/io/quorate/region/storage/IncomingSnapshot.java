@@ -27,6 +27,7 @@ public final class IncomingSnapshot implements ChunkedSnapshots.Receiver {
   private final Optional<DirectInstall> direct;
   private final Installation installation;
   private final SnapshotFileWriter files;
+  private Optional<SnapshotChunk> cursor = Optional.empty();
 
   /** @param direct empty if the download must not change the database */
   public IncomingSnapshot(
@@ -70,6 +71,12 @@ public final class IncomingSnapshot implements ChunkedSnapshots.Receiver {
     if (!taken.isEmpty()) {
       direct.orElseThrow().write(family, taken);
     }
+    cursor = Optional.of(chunk.cursor());
+  }
+
+  @Override
+  public byte[] cursor() {
+    return cursor.orElseThrow().encode();
   }
 
   @Override

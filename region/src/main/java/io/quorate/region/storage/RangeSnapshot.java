@@ -120,13 +120,23 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned, ChunkedSnapsh
   }
 
   @Override
+  public ChunkedSnapshots.Source chunksAfter(byte[] cursor) {
+    return chunks(CHUNK_BYTES, Optional.of(cursor));
+  }
+
+  @Override
   public ChunkedSnapshots.Source chunks() {
     return chunks(CHUNK_BYTES);
   }
 
   ChunkedSnapshots.Source chunks(int chunkBytes) {
+    return chunks(chunkBytes, Optional.empty());
+  }
+
+  ChunkedSnapshots.Source chunks(int chunkBytes, Optional<byte[]> cursor) {
     BackgroundPacer pacer = new BackgroundPacer(budget);
     SnapshotScan scan = scan(chunkBytes, pacer);
+    cursor.map(SnapshotChunk::decode).ifPresent(scan::skipPast);
     return () -> {
       // The wait for the receiver was no work.
       pacer.beginStep();

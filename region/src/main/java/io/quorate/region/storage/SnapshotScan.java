@@ -68,6 +68,21 @@ final class SnapshotScan {
     return slices;
   }
 
+  /** Omits all records up to the end of a chunk that another scan of the same state returned. */
+  void skipPast(SnapshotChunk chunk) {
+    Bytes last = chunk.lastKey();
+    while (!remaining.isEmpty()) {
+      FamilySlice slice = remaining.removeFirst();
+      if (slice.family().equals(chunk.family())
+          && last.compareTo(slice.lower()) >= 0
+          && last.compareTo(slice.upper()) < 0) {
+        remaining.addFirst(new FamilySlice(slice.family(), last.next(), slice.upper()));
+        return;
+      }
+    }
+    throw new IllegalArgumentException("the chunk does not belong to region " + region.id());
+  }
+
   /** Returns the next records; empty after the last one. */
   Optional<SnapshotChunk> next() {
     while (!remaining.isEmpty()) {

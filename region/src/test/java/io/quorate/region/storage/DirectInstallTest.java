@@ -114,6 +114,24 @@ class DirectInstallTest {
   }
 
   @Test
+  void downloadContinuesBehindEveryChunk() throws Exception {
+    IncomingSnapshot receiver = begin(step -> {}).receiver();
+    try (receiver) {
+      Optional<byte[]> cursor = Optional.empty();
+      for (byte[] chunk : chunks(pinned, 1)) {
+        assertThat(pinned.chunks(1, cursor).next()).hasValue(chunk);
+        receiver.accept(chunk);
+        cursor = Optional.of(receiver.cursor());
+      }
+      assertThat(pinned.chunksAfter(receiver.cursor()).next()).isEmpty();
+      receiver.finish();
+    }
+    receiver.install(pinned.index(), pinned.term(), batch -> {});
+
+    assertThat(records(to)).isEqualTo(expected);
+  }
+
+  @Test
   void longValuesAreWrittenOnceAndNeverLogged() throws Exception {
     download(begin(step -> {}), () -> {}).install(pinned.index(), pinned.term(), batch -> {});
     assertThat(records(to)).isEqualTo(expected);

@@ -13,6 +13,8 @@ public final class LeadershipView {
   private final ReplicaId self;
   private final LongSupplier term;
   private volatile Optional<ReplicaId> leader = Optional.empty();
+  private volatile Optional<ReplicaId> lastFollowed = Optional.empty();
+
   /** The term in which this replica serves as the leader; 0 if it does not. */
   private volatile long leading;
 
@@ -54,6 +56,12 @@ public final class LeadershipView {
 
   public void follow(ReplicaId newLeader) {
     leader = Optional.of(newLeader);
+    lastFollowed = leader;
+  }
+
+  /** Returns the last other leader, also if it has been silent since. */
+  public Optional<ReplicaId> lastFollowed() {
+    return lastFollowed;
   }
 
   public void clearLeader() {

@@ -14,7 +14,7 @@ import net.jpountz.lz4.LZ4Factory;
 
 /**
  * Divides the chunks of a snapshot into compressed messages, and joins them again. An instance
- * decodes one stream. Not thread-safe.
+ * encodes or decodes one stream. Not thread-safe.
  */
 final class ChunkCodec {
   /** The implementation in plain Java: it unpacks no native library, and checks all bounds. */
@@ -29,11 +29,22 @@ final class ChunkCodec {
   /** Far above the largest record, which a chunk must contain whole. */
   private static final int MAX_CHUNK_BYTES = 256 << 20;
 
+  /** Most blocks that are sent uncompressed before the next attempt. */
+  private static final int MAX_SKIPPED_BLOCKS = 16;
+
+  /** A block shrinks if it loses this share. The keys between random values save less. */
+  private static final double MIN_SAVING = 0.03;
+
+  /** Blocks to skip after the next one that does not shrink. */
+  private int backoff = 1;
+
+  private int blocksToSkip;
+
   /** The parts of the current chunk. */
   private ByteString received = ByteString.EMPTY;
 
   /** Returns the parts of a chunk, each with at most so many of its bytes. */
-  static List<SnapshotChunkPart> encode(byte[] chunk, int partBytes) {
+  List<SnapshotChunkPart> encode(byte[] chunk, int partBytes) {
     List<SnapshotChunkPart> parts = new ArrayList<>();
     int at = 0;
     do {
@@ -52,15 +63,20 @@ final class ChunkCodec {
     return parts;
   }
 
-  private static SnapshotBlock compress(byte[] chunk, int from, int length) {
-    if (length >= MIN_COMPRESSED_BYTES) {
+  private SnapshotBlock compress(byte[] chunk, int from, int length) {
+    if (blocksToSkip > 0) {
+      blocksToSkip--;
+    } else if (length >= MIN_COMPRESSED_BYTES) {
       byte[] compressed = LZ4.fastCompressor().compress(chunk, from, length);
-      if (compressed.length < length) {
+      if (compressed.length <= (1 - MIN_SAVING) * length) {
+        backoff = 1;
         return SnapshotBlock.newBuilder()
             .setData(UnsafeByteOperations.unsafeWrap(compressed))
             .setLz4(true)
             .build();
       }
+      blocksToSkip = backoff;
+      backoff = Math.min(MAX_SKIPPED_BLOCKS, 2 * backoff);
     }
     return SnapshotBlock.newBuilder()
         .setData(UnsafeByteOperations.unsafeWrap(chunk, from, length))

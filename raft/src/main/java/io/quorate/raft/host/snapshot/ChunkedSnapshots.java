@@ -28,6 +28,9 @@ public interface ChunkedSnapshots extends RangeSnapshots {
   interface Chunked extends Pinned {
     /** Returns a source at the first chunk. It must not be used after {@link #close}. */
     Source chunks();
+
+    /** Same, behind the chunk of this state that a {@link Receiver#cursor} names. */
+    Source chunksAfter(byte[] cursor);
   }
 
   /** Reads the chunks of a state in order. Holds no resources between calls. Not thread-safe. */
@@ -43,6 +46,9 @@ public interface ChunkedSnapshots extends RangeSnapshots {
 
     /** Stores the next chunk. Its checksum was verified. */
     void accept(byte[] chunk);
+
+    /** Names the last stored chunk. Called only if there is one. */
+    byte[] cursor();
 
     /** Called after the last chunk. */
     void finish();

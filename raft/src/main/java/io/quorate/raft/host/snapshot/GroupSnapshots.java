@@ -3,6 +3,7 @@ package io.quorate.raft.host.snapshot;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
@@ -19,6 +20,7 @@ import io.quorate.raft.storage.SnapshotStates;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ public final class GroupSnapshots implements SnapshotStorage {
   private final RangeSnapshotTransfer outgoing;
   private final Snapshots kind;
   private final boolean small;
+  private final InstallGate gate;
   private final AtomicReference<String> lastFailure = new AtomicReference<>("");
   private volatile @Nullable Offers offers;
 
@@ -70,7 +73,8 @@ public final class GroupSnapshots implements SnapshotStorage {
       RaftDatabase database,
       StateSnapshotTransfer exchange,
       RangeSnapshotTransfer outgoing,
-      Snapshots kind) {
+      Snapshots kind,
+      LongPredicate refusesConnections) {
     this.group = group;
     this.peers = peers;
     this.records = new SnapshotMetadataStore(database);
@@ -78,6 +82,7 @@ public final class GroupSnapshots implements SnapshotStorage {
     this.exchange = exchange;
     this.outgoing = outgoing;
     this.kind = kind;
+    this.gate = new InstallGate(refusesConnections);
     this.small = kind instanceof Snapshots.SmallState;
   }
 
@@ -162,12 +167,22 @@ public final class GroupSnapshots implements SnapshotStorage {
   public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
     Optional<RangeSnapshots> ranges = ranges();
     return ranges.isPresent()
-        ? new RangeCopier(group, uri, outgoing, ranges.get(), lastFailure)
+        ? new RangeCopier(group, gate.download(), outgoing, ranges.get(), lastFailure)
         : new StateCopier(group, uri, exchange, this::received);
   }
 
   private Optional<RangeSnapshots> ranges() {
     return kind instanceof Snapshots.SelfPersisted self ? self.ranges() : Optional.empty();
+  }
+
+  /** Returns the gate, which only range snapshots close. */
+  public InstallGate gate() {
+    return gate;
+  }
+
+  /** Like {@link InstallGate#admit}, for any kind of snapshot. */
+  public Optional<Runnable> admit(InstallSnapshotRequest offer) {
+    return ranges().isPresent() ? gate.admit(offer, System.nanoTime()) : Optional.of(() -> {});
   }
 
   /** Called when the group is running. */

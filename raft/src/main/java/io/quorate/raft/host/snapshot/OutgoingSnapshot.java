@@ -8,6 +8,7 @@ import io.quorate.file.Directories;
 import io.quorate.file.OwnerOnly;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotFiles;
+import io.quorate.proto.SnapshotPosition;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.Membership;
 import io.quorate.raft.host.RangeSnapshots;
@@ -104,13 +105,17 @@ final class OutgoingSnapshot {
   /**
    * Returns a source of the chunks; empty if the snapshot has only files. It fails once the
    * snapshot is closed, which waits for a read but never for a receiver.
+   *
+   * @param after the last chunk that the receiver has, if any
    */
-  synchronized Optional<ChunkedSnapshots.Source> chunks() {
+  synchronized Optional<ChunkedSnapshots.Source> chunks(SnapshotPosition after) {
     if (released || !(pinned instanceof ChunkedSnapshots.Chunked state)) {
       return Optional.empty();
     }
     chunked = true;
-    ChunkedSnapshots.Source source = state.chunks();
+    ChunkedSnapshots.Source source = after.getChunks() == 0
+        ? state.chunks()
+        : state.chunksAfter(after.getCursor().toByteArray());
     return Optional.of(() -> next(source));
   }
 

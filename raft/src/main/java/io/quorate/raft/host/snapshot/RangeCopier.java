@@ -5,9 +5,6 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
-import io.quorate.raft.transport.SnapshotFetching;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,33 +12,30 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Downloads one range snapshot from the leader's store for jraft. It runs on the first thread that
- * joins it; the thread of a retry waits for that one. Any thread may cancel it. It never fails with
- * EIO, since jraft would treat this as a disk error and stop the replica permanently.
+ * Downloads one range snapshot for jraft, on the thread that joins it. It never fails with EIO,
+ * since jraft would treat this as a disk error and stop the replica permanently.
  */
 final class RangeCopier extends SnapshotCopier {
   private static final Logger LOG = LoggerFactory.getLogger(RangeCopier.class);
 
   private final GroupId group;
-  private final String uri;
+  private final Download download;
   private final RangeSnapshotTransfer exchange;
   private final RangeSnapshots ranges;
   private final AtomicReference<String> lastFailure;
-  private final SnapshotFetching fetching = new SnapshotFetching();
-  private final AtomicBoolean started = new AtomicBoolean();
-  private final CountDownLatch ended = new CountDownLatch(1);
+
   private volatile @Nullable SnapshotReader reader;
 
   /** @param lastFailure shared by the downloads of a group */
   RangeCopier(
       GroupId group,
-      String uri,
+      Download download,
       RangeSnapshotTransfer exchange,
       RangeSnapshots ranges,
       AtomicReference<String> lastFailure) {
     this.lastFailure = lastFailure;
     this.group = group;
-    this.uri = uri;
+    this.download = download;
     this.exchange = exchange;
     this.ranges = ranges;
   }
@@ -51,12 +45,9 @@ final class RangeCopier extends SnapshotCopier {
 
   @Override
   public void join() throws InterruptedException {
-    if (!started.compareAndSet(false, true)) {
-      ended.await();
-      return;
-    }
+
     try {
-      reader = exchange.fetch(group, uri, ranges, fetching);
+      reader = exchange.fetch(group, download, ranges);
     } catch (RuntimeException e) {
       // Report a temporary error in every case, so that the leader retries.
       String cause = String.valueOf(e.getMessage());
@@ -64,15 +55,12 @@ final class RangeCopier extends SnapshotCopier {
       LOG.atLevel(cause.equals(lastFailure.getAndSet(cause)) ? Level.DEBUG : Level.INFO)
           .log("receiving a snapshot failed: group={} cause={}", group, cause);
       setError(RaftError.EAGAIN, "%s", e.getMessage());
-    } finally {
-      ended.countDown();
     }
   }
 
+  /** Does nothing: jraft calls it at each loss of the leader. The {@link InstallGate} cancels. */
   @Override
-  public void cancel() {
-    fetching.cancel();
-  }
+  public void cancel() {}
 
   @Override
   public @Nullable SnapshotReader getReader() {

@@ -5,16 +5,18 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.concurrent.TokenBucket;
 import io.quorate.file.Directories;
 import io.quorate.proto.SnapshotFetch;
+import io.quorate.proto.SnapshotPosition;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.host.SnapshotConfig;
 import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.SnapshotMetadata;
+import io.quorate.raft.transport.BrokenFetchException;
 import io.quorate.raft.transport.RaftTransport;
-import io.quorate.raft.transport.SnapshotFetching;
 import io.quorate.raft.transport.SnapshotOutput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,6 +34,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Transfers range snapshots between stores: offers the snapshots that replicas need, sends them
@@ -46,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RangeSnapshotTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
-  private static final String SCHEME = "quorate-range://";
+
   /**
    * Maximum number of snapshots with files, as a multiple of those that can be sent concurrently.
    */
@@ -66,7 +69,10 @@ public final class RangeSnapshotTransfer {
   private final TokenBucket rate;
   private final Semaphore sending;
   private final Semaphore receiving;
-  private final AtomicLong numbers = new AtomicLong();
+
+  /** Begins at random, so that no download continues with a snapshot of a later process. */
+  private final AtomicLong numbers = new AtomicLong(new SecureRandom().nextLong() >>> 2);
+
   private final AtomicLong sentBytes = new AtomicLong();
   private final AtomicLong receivedBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
@@ -83,6 +89,12 @@ public final class RangeSnapshotTransfer {
     private boolean written;
     private boolean evicted;
     private boolean outdated;
+    private boolean tooSlow;
+    private boolean delivered;
+
+    /** The state is closed. The index is still offered, for a receiver that has installed it. */
+    private boolean expired;
+
     private long lastUsedNanos = System.nanoTime();
 
     Offer(OutgoingSnapshot snapshot) {
@@ -213,7 +225,7 @@ public final class RangeSnapshotTransfer {
   }
 
   private String uri(long number) {
-    return SCHEME + store + "/" + number;
+    return new SnapshotAddress(store, number).uri();
   }
 
   /**
@@ -224,23 +236,31 @@ public final class RangeSnapshotTransfer {
     lock.lock();
     try {
       return Optional.ofNullable(offers.get(group))
-          .filter(offer -> offer.fetched)
+          .filter(offer -> offer.fetched && !offer.expired)
           .map(offer -> offer.snapshot.index());
     } finally {
       lock.unlock();
     }
   }
 
-  /** Closes offers that were not used for some time. Blocks on disk I/O. */
+  /**
+   * Closes offers that were not used for some time. A delivered one is remembered while its
+   * receiver may install it: if the leader's request was lost, a newer offer would be downloaded,
+   * too. Blocks on disk I/O.
+   */
   public void expire() {
     long now = System.nanoTime();
     List<Offer> over = new ArrayList<>();
     lock.lock();
     try {
       offers.values().removeIf(offer -> {
-        boolean idle =
-            offer.downloads == 0 && now - offer.lastUsedNanos > config.keep().toNanos();
-        return idle && over.add(offer);
+        long idleNanos = now - offer.lastUsedNanos;
+        if (!offer.expired && offer.downloads == 0 && idleNanos > config.keep().toNanos()) {
+          offer.expired = true;
+          over.add(offer);
+        }
+        return offer.expired
+            && (!offer.delivered || idleNanos > config.installTimeout().toNanos());
       });
     } finally {
       lock.unlock();
@@ -268,7 +288,10 @@ public final class RangeSnapshotTransfer {
   /** Handles another store's download on a thread that may block. */
   public void serve(SnapshotFetch request, SnapshotOutput out) {
     Offer offer = begin(request);
-    if (offer == null) {
+    if (offer == null && request.hasAfter()) {
+      // The receiver would take a failed stream for a gap, and try again.
+      out.end();
+    } else if (offer == null) {
       out.refuse("snapshot " + request.getNumber() + " of group " + request.getGroupId()
           + " is no longer available; request a new one");
     } else if (!sending.tryAcquire()) {
@@ -276,7 +299,7 @@ public final class RangeSnapshotTransfer {
       out.refuse("store " + store + " is already sending " + config.maxSending() + " snapshots");
     } else {
       try {
-        senders.execute(() -> sendOrReportFailure(offer, request.getAcceptsChunks(), out));
+        senders.execute(() -> sendOrReportFailure(offer, request, out));
       } catch (RejectedExecutionException closing) {
         sending.release();
         end(offer);
@@ -292,12 +315,17 @@ public final class RangeSnapshotTransfer {
       if (offer == null || offer.evicted || offer.snapshot.number() != request.getNumber()) {
         return null;
       }
+      if (offer.expired || (request.hasAfter() && (offer.tooSlow || offer.snapshot.failed()))) {
+        offer.outdated = true;
+        return null;
+      }
       if (!offer.snapshot.hasMemberOn(request.getEnvelope().getFromStore())) {
         // The receiver would refuse it, but only after the sending has begun.
         offer.outdated = true;
         return null;
       }
       if (!offer.written
+          && !request.hasAfter()
           && System.nanoTime() - offer.pinnedNanos > config.keep().toNanos()) {
         // Otherwise a receiver that refuses again and again would keep the state pinned for ever.
         offer.outdated = true;
@@ -311,8 +339,14 @@ public final class RangeSnapshotTransfer {
   }
 
   private void end(Offer offer) {
+    end(offer, /* delivered= */ false, /* tooSlow= */ false);
+  }
+
+  private void end(Offer offer, boolean delivered, boolean tooSlow) {
     lock.lock();
     try {
+      offer.delivered |= delivered;
+      offer.tooSlow |= tooSlow;
       offer.downloads--;
       offer.lastUsedNanos = System.nanoTime();
     } finally {
@@ -320,18 +354,20 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private void sendOrReportFailure(Offer offer, boolean acceptsChunks, SnapshotOutput out) {
+  private void sendOrReportFailure(Offer offer, SnapshotFetch request, SnapshotOutput out) {
     long startedAt = System.nanoTime();
+    SnapshotSender sender = new SnapshotSender(offer.snapshot, out, config, rate, sentBytes);
+    boolean delivered = false;
     try {
-      SnapshotSender sender = new SnapshotSender(offer.snapshot, out, config, rate, sentBytes);
       Optional<ChunkedSnapshots.Source> chunks =
-          acceptsChunks ? offer.snapshot.chunks() : Optional.empty();
+          request.getAcceptsChunks() ? offer.snapshot.chunks(request.getAfter()) : Optional.empty();
       if (chunks.isPresent()) {
-        sender.sendChunks(chunks.get());
+        sender.sendChunks(chunks.get(), request.getAfter().getChunks());
       } else {
         evictFor(offer).forEach(Offer::close);
         sender.sendFiles();
       }
+      delivered = true;
       LOG.info(
           "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
           offer.snapshot.group(),
@@ -350,7 +386,7 @@ public final class RangeSnapshotTransfer {
       out.refuse("sending the snapshot failed: " + e.getMessage());
     } finally {
       sending.release();
-      end(offer);
+      end(offer, delivered, sender.isTooSlow());
     }
   }
 
@@ -363,7 +399,7 @@ public final class RangeSnapshotTransfer {
     try {
       next.written = true;
       List<Offer> written = offers.values().stream()
-          .filter(offer -> offer.written && !offer.evicted)
+          .filter(offer -> offer.written && !offer.evicted && !offer.expired)
           .toList();
       List<Offer> evicted = written.stream()
           .filter(offer -> offer.downloads == 0)
@@ -382,11 +418,8 @@ public final class RangeSnapshotTransfer {
    *
    * @throws IllegalStateException with the reason if the transfer fails or the snapshot is rejected
    */
-  RangeReader fetch(GroupId group, String uri, RangeSnapshots ranges, SnapshotFetching fetching) {
-    String[] parts = uri.substring(Math.min(SCHEME.length(), uri.length())).split("/", -1);
-    if (!uri.startsWith(SCHEME) || parts.length != 2) {
-      throw new IllegalStateException("invalid snapshot address: " + uri);
-    }
+  RangeReader fetch(GroupId group, Download download, RangeSnapshots ranges)
+      throws InterruptedException {
     if (!receiving.tryAcquire()) {
       throw new IllegalStateException(
           "store " + store + " is already receiving " + config.maxReceiving() + " snapshots");
@@ -394,7 +427,7 @@ public final class RangeSnapshotTransfer {
     Path files = directory.resolve("in").resolve(group + "-" + numbers.incrementAndGet());
     boolean whole = false;
     try (SnapshotReceiver receiver = new SnapshotReceiver(files, ranges)) {
-      fetch(group, Long.parseLong(parts[0]), Long.parseLong(parts[1]), receiver, fetching);
+      fetch(group, download, receiver);
       RangeReader fetched = RangeReader.fetched(receiver.finish(), files, receiver.installation());
       whole = true;
       return fetched;
@@ -409,15 +442,47 @@ public final class RangeSnapshotTransfer {
     }
   }
 
-  private void fetch(
-      GroupId group, long from, long number, SnapshotReceiver receiver, SnapshotFetching fetching) {
+  private void fetch(GroupId group, Download download, SnapshotReceiver receiver)
+      throws InterruptedException {
     long startedAt = System.nanoTime();
-    long timeoutMillis = DOWNLOAD_TIMEOUTS * config.installTimeout().toMillis();
-    transport.get().fetch(from, group.value(), number, timeoutMillis, fetching, piece -> {
-      long before = receiver.bytes();
-      receiver.take(piece);
-      receivedBytes.addAndGet(receiver.bytes() - before);
-    });
+    long deadline = startedAt + DOWNLOAD_TIMEOUTS * config.installTimeout().toNanos();
+    long from = download.address().store();
+    SnapshotFetch.Builder request = SnapshotFetch.newBuilder()
+        .setGroupId(group.value())
+        .setNumber(download.address().number());
+    while (true) {
+      try {
+        long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+        transport.get().fetch(from, request.build(), millis, download.fetching(), piece -> {
+          download.onPiece();
+          long before = receiver.bytes();
+          receiver.take(piece);
+          receivedBytes.addAndGet(receiver.bytes() - before);
+          download.onStored(receiver.storedBytes(), System.nanoTime());
+        });
+        break;
+      } catch (BrokenFetchException e) {
+        download.requireActive();
+        if (receiver.isComplete()) {
+          break;
+        }
+        long now = System.nanoTime();
+        // The sender begins to count only when it notices the break.
+        if (now - deadline >= 0
+            || download.nanosWithoutProgress(now) > 2 * config.keep().toNanos()) {
+          throw e;
+        }
+        SnapshotPosition position = receiver.resume().orElseThrow(() -> e);
+        LOG.atLevel(position.equals(request.getAfter()) ? Level.DEBUG : Level.INFO)
+            .log(
+                "snapshot download interrupted, reconnecting: group={} chunks={} cause={}",
+                group,
+                position.getChunks(),
+                e.getMessage());
+        request.setAfter(position);
+        download.awaitRetry();
+      }
+    }
     LOG.info(
         "snapshot received: group={} index={} from_store={} bytes={} elapsed_ms={}",
         group,

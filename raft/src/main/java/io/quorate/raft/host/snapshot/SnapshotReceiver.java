@@ -9,6 +9,7 @@ import io.quorate.proto.SnapshotEnd;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotHead;
 import io.quorate.proto.SnapshotPiece;
+import io.quorate.proto.SnapshotPosition;
 import io.quorate.raft.host.RangeSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
@@ -36,8 +38,14 @@ final class SnapshotReceiver implements AutoCloseable {
 
   private final Path directory;
   private final RangeSnapshots ranges;
-  private final ChunkCodec codec = new ChunkCodec();
+
   private final Deque<SnapshotFile> expected = new ArrayDeque<>();
+  private ChunkCodec codec = new ChunkCodec();
+  private SnapshotHead firstHead = SnapshotHead.getDefaultInstance();
+
+  /** Whether the head of a further connection comes next. */
+  private boolean resuming;
+
   private @Nullable SnapshotMeta meta;
   private byte[] description = new byte[0];
   private ChunkedSnapshots.@Nullable Receiver chunks;
@@ -49,6 +57,7 @@ final class SnapshotReceiver implements AutoCloseable {
   private CRC32C crc = new CRC32C();
   private long written;
   private long bytes;
+  private long storedBytes;
 
   SnapshotReceiver(Path directory, RangeSnapshots ranges) {
     this.directory = directory;
@@ -76,10 +85,34 @@ final class SnapshotReceiver implements AutoCloseable {
     }
   }
 
+  /**
+   * Prepares for a further connection, and returns where it must continue. Empty if nothing has
+   * arrived, or the sender cannot continue.
+   */
+  Optional<SnapshotPosition> resume() {
+    if (chunks == null || receivedChunks == 0 || !firstHead.getResumable()) {
+      return Optional.empty();
+    }
+    resuming = true;
+    codec = new ChunkCodec();
+    return Optional.of(SnapshotPosition.newBuilder()
+        .setChunks(receivedChunks)
+        .setCursor(ByteString.copyFrom(chunks.cursor()))
+        .build());
+  }
+
   private void begin(SnapshotHead head) throws IOException {
+    if (resuming) {
+      if (!head.equals(firstHead.toBuilder().setSkippedChunks(receivedChunks).build())) {
+        throw new IllegalStateException("the sender did not continue the same snapshot");
+      }
+      resuming = false;
+      return;
+    }
     if (meta != null) {
       throw outOfOrder();
     }
+    firstHead = head;
     meta = SnapshotMeta.parseFrom(head.getMeta());
     description = head.getDescription().toByteArray();
     ranges.refusal(description).ifPresent(reason -> {
@@ -101,6 +134,7 @@ final class SnapshotReceiver implements AutoCloseable {
       awaitDisk(to);
       to.accept(chunk);
       receivedChunks++;
+      storedBytes += chunk.length;
     });
   }
 
@@ -122,7 +156,7 @@ final class SnapshotReceiver implements AutoCloseable {
   }
 
   private ChunkedSnapshots.Receiver expectedChunks() {
-    if (chunks == null || ended) {
+    if (chunks == null || ended || resuming) {
       throw outOfOrder();
     }
     return chunks;
@@ -167,6 +201,7 @@ final class SnapshotReceiver implements AutoCloseable {
     data.writeTo(to);
     written += data.size();
     bytes += data.size();
+    storedBytes += data.size();
     endIfWhole(file);
     next();
   }
@@ -182,12 +217,16 @@ final class SnapshotReceiver implements AutoCloseable {
     current = null;
   }
 
+  boolean isComplete() {
+    return chunks != null ? ended : listed && current == null && expected.isEmpty();
+  }
+
   /** Returns the metadata after checking that the snapshot is complete. */
   SnapshotMeta finish() {
     SnapshotMeta whole = meta;
-    boolean complete = chunks != null ? ended : listed && current == null && expected.isEmpty();
-    if (whole == null || !complete) {
-      throw new IllegalStateException("the snapshot stream ended early");
+    if (whole == null || !isComplete()) {
+      throw new IllegalStateException(
+          resuming ? "the sender no longer has the snapshot" : "the snapshot stream ended early");
     }
     return whole;
   }
@@ -200,6 +239,12 @@ final class SnapshotReceiver implements AutoCloseable {
             ranges.install(directory, index, term, description, raftState);
   }
 
+  /** Returns the bytes of the files, or of the complete chunks without their compression. */
+  long storedBytes() {
+    return storedBytes;
+  }
+
+  /** Returns the bytes that the connections have carried. */
   long bytes() {
     return bytes;
   }

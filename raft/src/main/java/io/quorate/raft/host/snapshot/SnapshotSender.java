@@ -54,11 +54,19 @@ final class SnapshotSender {
     return bytes;
   }
 
-  void sendChunks(ChunkedSnapshots.Source source) throws InterruptedException {
-    sendHead(/* chunked= */ true);
-    long chunks = 0;
+  /** Returns whether the receiver was dropped for its low rate. */
+  boolean isTooSlow() {
+    return (waitedNanos - config.installTimeout().toNanos()) / 1e9 > bytes / MIN_BYTES_PER_SECOND;
+  }
+
+  /** @param skipped number of the chunks before the source's first one */
+  void sendChunks(ChunkedSnapshots.Source source, long skipped) throws InterruptedException {
+    sendHead(
+        SnapshotHead.newBuilder().setChunked(true).setResumable(true).setSkippedChunks(skipped));
+    ChunkCodec codec = new ChunkCodec();
+    long chunks = skipped;
     for (Optional<byte[]> chunk = source.next(); chunk.isPresent(); chunk = source.next()) {
-      for (SnapshotChunkPart part : ChunkCodec.encode(chunk.get(), config.pieceBytes())) {
+      for (SnapshotChunkPart part : codec.encode(chunk.get(), config.pieceBytes())) {
         send(SnapshotPiece.newBuilder().setPart(part), part.getSerializedSize());
       }
       chunks++;
@@ -70,7 +78,7 @@ final class SnapshotSender {
   }
 
   void sendFiles() throws Exception {
-    sendHead(/* chunked= */ false);
+    sendHead(SnapshotHead.newBuilder());
     SnapshotFiles files = snapshot.files();
     out.send(SnapshotPiece.newBuilder().setFiles(files).build());
     byte[] buffer = new byte[config.pieceBytes()];
@@ -86,12 +94,10 @@ final class SnapshotSender {
     out.end();
   }
 
-  private void sendHead(boolean chunked) throws InterruptedException {
+  private void sendHead(SnapshotHead.Builder head) throws InterruptedException {
     out.send(SnapshotPiece.newBuilder()
-        .setHead(SnapshotHead.newBuilder()
-            .setMeta(snapshot.meta().toByteString())
-            .setDescription(snapshot.description())
-            .setChunked(chunked))
+        .setHead(
+            head.setMeta(snapshot.meta().toByteString()).setDescription(snapshot.description()))
         .build());
   }
 
@@ -102,7 +108,7 @@ final class SnapshotSender {
     waitedNanos += System.nanoTime() - startedAt;
     bytes += length;
     storeBytes.addAndGet(length);
-    if ((waitedNanos - config.installTimeout().toNanos()) / 1e9 > bytes / MIN_BYTES_PER_SECOND) {
+    if (isTooSlow()) {
       throw new IllegalStateException("snapshot receiver is too slow: it took " + bytes
           + " bytes in " + TimeUnit.NANOSECONDS.toSeconds(waitedNanos) + " s");
     }

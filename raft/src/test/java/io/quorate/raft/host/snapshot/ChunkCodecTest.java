@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.failure.CorruptDataException;
+import io.quorate.proto.SnapshotBlock;
 import io.quorate.proto.SnapshotChunkPart;
 import java.util.Arrays;
 import java.util.List;
@@ -30,11 +31,12 @@ class ChunkCodecTest {
 
   @Test
   void chunksOfAnyLengthAndContentArriveUnchanged() {
+    ChunkCodec sender = new ChunkCodec();
     ChunkCodec receiver = new ChunkCodec();
     for (int round = 0; round < 1_500; round++) {
       byte[] chunk = mixed(round < 100 ? round : random.nextInt(1 << random.nextInt(19)));
       Optional<byte[]> received = Optional.empty();
-      for (SnapshotChunkPart part : ChunkCodec.encode(chunk, 4096 << random.nextInt(8))) {
+      for (SnapshotChunkPart part : sender.encode(chunk, 4096 << random.nextInt(8))) {
         assertThat(received).isEmpty();
         received = receiver.decode(part);
       }
@@ -54,10 +56,27 @@ class ChunkCodecTest {
     assertThat(wireBytes(text)).isLessThan(text.length / 10);
   }
 
+  @Test
+  void compressionPausesAfterNoiseAndReturns() {
+    byte[] noise = new byte[8 << 20];
+    random.nextBytes(noise);
+    ChunkCodec sender = new ChunkCodec();
+    sender.encode(noise, 256 << 10);
+
+    List<Boolean> compressed =
+        sender.encode(new byte[2 << 20], 2 << 20).get(0).getBlocksList().stream()
+            .map(SnapshotBlock::getLz4)
+            .toList();
+
+    assertThat(compressed).isSorted();
+    assertThat(compressed.indexOf(true)).isBetween(1, 16);
+  }
+
   private static int wireBytes(byte[] chunk) {
-    return ChunkCodec.encode(chunk, 256 << 10).stream()
-        .mapToInt(SnapshotChunkPart::getSerializedSize)
-        .sum();
+    return new ChunkCodec()
+        .encode(chunk, 256 << 10).stream()
+            .mapToInt(SnapshotChunkPart::getSerializedSize)
+            .sum();
   }
 
   @Test
@@ -65,7 +84,7 @@ class ChunkCodecTest {
     int refused = 0;
     for (int round = 0; round < 1_000; round++) {
       byte[] chunk = mixed(5_000);
-      List<SnapshotChunkPart> parts = ChunkCodec.encode(chunk, 8192);
+      List<SnapshotChunkPart> parts = new ChunkCodec().encode(chunk, 8192);
       byte[] block = parts.get(0).getBlocks(0).getData().toByteArray();
       block[random.nextInt(block.length)] ^= (byte) (1 << random.nextInt(8));
       SnapshotChunkPart.Builder part = parts.get(0).toBuilder();

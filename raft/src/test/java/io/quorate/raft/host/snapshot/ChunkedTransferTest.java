@@ -2,6 +2,7 @@ package io.quorate.raft.host.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.proto.Envelope;
 import io.quorate.proto.SnapshotFetch;
@@ -69,7 +70,12 @@ class ChunkedTransferTest {
 
       @Override
       public Source chunks() {
-        Iterator<byte[]> rest = CHUNKS.iterator();
+        return chunksAfter(new byte[] {0});
+      }
+
+      @Override
+      public Source chunksAfter(byte[] cursor) {
+        Iterator<byte[]> rest = CHUNKS.listIterator(cursor[0]);
         return () -> {
           assertThat(closed).as("read after close").isFalse();
           return rest.hasNext() ? Optional.of(rest.next()) : Optional.empty();
@@ -114,6 +120,11 @@ class ChunkedTransferTest {
         @Override
         public void accept(byte[] chunk) {
           stored.add(chunk);
+        }
+
+        @Override
+        public byte[] cursor() {
+          return new byte[] {(byte) stored.size()};
         }
 
         @Override
@@ -279,6 +290,98 @@ class ChunkedTransferTest {
     assertThat(machine.installed).isEmpty();
   }
 
+  @Test
+  void downloadContinuesAfterAnyPiece() throws IOException {
+    RangeSnapshotTransfer transfer = transfer(LONG, LONG);
+    long number = offer(transfer);
+    List<SnapshotPiece> whole = fetch(transfer, number, true, () -> {}).pieces;
+    for (int arrived = 2; arrived < whole.size(); arrived++) {
+      machine.stored.clear();
+      try (SnapshotReceiver receiver = new SnapshotReceiver(received, machine)) {
+        whole.subList(0, arrived).forEach(receiver::take);
+
+        resume(transfer, number, receiver).forEach(receiver::take);
+
+        assertThat(receiver.isComplete()).isTrue();
+        assertThat(machine.stored).containsExactlyElementsOf(CHUNKS);
+      }
+    }
+  }
+
+  @Test
+  void downloadDoesNotContinueWithARestartedSender() throws IOException {
+    RangeSnapshotTransfer transfer = transfer(LONG, LONG);
+    long number = offer(transfer);
+    List<SnapshotPiece> whole = fetch(transfer, number, true, () -> {}).pieces;
+    RangeSnapshotTransfer restarted = transfer(LONG, LONG);
+    offer(restarted);
+    try (SnapshotReceiver receiver = new SnapshotReceiver(received, machine)) {
+      whole.subList(0, 2).forEach(receiver::take);
+
+      assertThat(resume(restarted, number, receiver)).isEmpty();
+      assertThatThrownBy(receiver::finish).hasMessageContaining("no longer has the snapshot");
+      assertThatThrownBy(() -> receiver.take(whole.get(0)))
+          .as("an older build would begin again")
+          .hasMessageContaining("did not continue");
+    }
+  }
+
+  @Test
+  void olderSenderIsNotAskedToContinue() throws IOException {
+    RangeSnapshotTransfer transfer = transfer(LONG, LONG);
+    List<SnapshotPiece> whole = fetch(transfer, offer(transfer), true, () -> {}).pieces;
+    SnapshotPiece.Builder head = whole.get(0).toBuilder();
+    head.getHeadBuilder().clearResumable();
+    try (SnapshotReceiver receiver = new SnapshotReceiver(received, machine)) {
+      receiver.take(head.build());
+      receiver.take(whole.get(1));
+
+      assertThat(receiver.resume()).isEmpty();
+    }
+  }
+
+  @Test
+  void deliveredSnapshotIsOfferedDuringASlowInstallationWithoutItsPin() {
+    RangeSnapshotTransfer transfer = transfer(Duration.ofMillis(200), LONG);
+    // A fetch of an older offer would outdate it.
+    long number = await()
+        .until(
+            () -> {
+              long offered = offer(transfer);
+              fetch(transfer, offered, true, () -> {});
+              return offered;
+            },
+            offered -> offered == offer(transfer));
+    await().until(() -> {
+      transfer.expire();
+      return machine.open == 0;
+    });
+
+    assertThat(transfer.held(GROUP)).isEmpty();
+    assertThat(offer(transfer)).isEqualTo(number);
+    assertThat(fetch(transfer, number, true, () -> {}).end).contains("no longer available");
+    assertThat(offer(transfer)).isNotEqualTo(number);
+  }
+
+  private static List<SnapshotPiece> resume(
+      RangeSnapshotTransfer transfer, long number, SnapshotReceiver receiver) {
+    Output out = new Output(() -> {});
+    transfer.serve(
+        request(number)
+            .setAcceptsChunks(true)
+            .setAfter(receiver.resume().orElseThrow())
+            .build(),
+        out);
+    return out.pieces;
+  }
+
+  private static SnapshotFetch.Builder request(long number) {
+    return SnapshotFetch.newBuilder()
+        .setEnvelope(Envelope.newBuilder().setFromStore(2))
+        .setGroupId(GROUP.value())
+        .setNumber(number);
+  }
+
   private void install(List<SnapshotPiece> pieces) throws Exception {
     RangeReader fetched;
     Path files = received.resolve("in");
@@ -306,14 +409,7 @@ class ChunkedTransferTest {
   private static Output fetch(
       RangeSnapshotTransfer transfer, long number, boolean acceptsChunks, Runnable onPart) {
     Output out = new Output(onPart);
-    transfer.serve(
-        SnapshotFetch.newBuilder()
-            .setEnvelope(Envelope.newBuilder().setFromStore(2))
-            .setGroupId(GROUP.value())
-            .setNumber(number)
-            .setAcceptsChunks(acceptsChunks)
-            .build(),
-        out);
+    transfer.serve(request(number).setAcceptsChunks(acceptsChunks).build(), out);
     return out;
   }
 }

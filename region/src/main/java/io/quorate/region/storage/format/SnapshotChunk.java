@@ -1,5 +1,6 @@
 package io.quorate.region.storage.format;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
@@ -22,6 +23,18 @@ public record SnapshotChunk(String family, List<Entry> entries) {
 
   public SnapshotChunk {
     entries = List.copyOf(entries);
+  }
+
+  /** Returns a chunk with only the last key, which tells a sender where this chunk has ended. */
+  public SnapshotChunk cursor() {
+    return new SnapshotChunk(family, List.of(new Entry(lastKey(), Bytes.EMPTY)));
+  }
+
+  public Bytes lastKey() {
+    if (entries.isEmpty()) {
+      throw new CorruptDataException("snapshot chunk has no record");
+    }
+    return entries.get(entries.size() - 1).key();
   }
 
   public byte[] encode() {
