@@ -1,5 +1,7 @@
 package io.quorate.placement.registry;
 
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.Wire;
 import io.quorate.proto.RegionCheck;
 import io.quorate.proto.RegionHeartbeat;
 import java.util.HashMap;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param downSince replicas that do not answer, with the time of the first beat that said so
  *     (nanoseconds)
  * @param pending replicas that lag far behind, or that have no data yet
- * @param rangeSince when the range was first heard as it is now (nanoseconds)
+ * @param rangeSince when the region was last split, or first reported (nanoseconds); a merge does
+ *     not count
  * @param check what the replicas came to when they were last compared; empty if its leader knows of
  *     none
  * @param appliedIndex the last log entry that the leader has applied; 0 if it did not tell
@@ -43,9 +46,7 @@ public record RegionHealth(
       Long since = before == null ? null : before.health().downSince().get(replica);
       down.put(replica, since == null ? nowNanos : since);
     }
-    long rangeSince = before != null
-            && before.descriptor().epoch().version()
-                == heartbeat.getRegion().getEpoch().getVersion()
+    long rangeSince = before != null && !isSplit(before.descriptor(), heartbeat)
         ? before.health().rangeSince()
         : nowNanos;
     return new RegionHealth(
@@ -54,6 +55,11 @@ public record RegionHealth(
         rangeSince,
         heartbeat.hasCheck() ? Optional.of(heartbeat.getCheck()) : Optional.empty(),
         heartbeat.getAppliedIndex());
+  }
+
+  private static boolean isSplit(RegionDescriptor before, RegionHeartbeat now) {
+    return before.epoch().version() != now.getRegion().getEpoch().getVersion()
+        && !Wire.region(now.getRegion()).range().contains(before.range());
   }
 
   /** Returns whether the same replicas are down, and the same ones lag. */

@@ -351,6 +351,16 @@ public final class RegistryHost {
     return Optional.ofNullable(heartbeatTracker).map(query);
   }
 
+  /**
+   * Returns whether this leader has had no heartbeat of the store for the time after which it is
+   * disconnected.
+   */
+  public synchronized boolean isSilent(StoreId store) {
+    return heartbeatTracker != null
+        && limits.liveness().judge(heartbeatTracker.stores().silence(store, nanoTime.getAsLong()))
+            != StoreDescriptor.State.UP;
+  }
+
   /** See {@link HeartbeatTracker#revived}. */
   public synchronized void revived(RegionId region) {
     if (heartbeatTracker != null) {

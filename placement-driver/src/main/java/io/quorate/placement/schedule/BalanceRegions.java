@@ -1,7 +1,6 @@
 package io.quorate.placement.schedule;
 
 import io.quorate.model.Peer;
-import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * It moves a replica only if this reduces their difference by more than the tolerance, and lowers
  * the {@link Imbalance}. So no move is ever reversed (as in TiKV's PD,
  * schedulers/balance_region.go).
+ *
+ * <p>While a store below the mean can receive a replica, now or after a limit, only such stores
+ * receive any. Another store would have to pass the data on later.
  */
 public final class BalanceRegions implements Scheduler {
   public static final String NAME = "balance-region-scheduler";
@@ -41,75 +43,10 @@ public final class BalanceRegions implements Scheduler {
 
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
-    SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     if (view.storeCount() < 2) {
       return List.of();
     }
-    Isolation isolation = new Isolation(view, scheduleConfig);
-    double tolerance = tolerance(view, scheduleConfig);
-    Imbalance imbalance = new Imbalance(schedulingPlan, scheduleConfig);
-    int[] tried = new int[view.storeCount()];
-    while (schedulingPlan.planned().size() < PLANNED_PER_ROUND) {
-      Integer[] order = byScore(schedulingPlan, scheduleConfig);
-      if (!planOne(schedulingPlan, scheduleConfig, isolation, imbalance, tolerance, order, tried)) {
-        break;
-      }
-    }
-    return schedulingPlan.planned();
-  }
-
-  /** Plans one move. Tries the stores as sources in descending order of their score. */
-  private static boolean planOne(
-      SchedulingPlan schedulingPlan,
-      ScheduleConfig scheduleConfig,
-      Isolation isolation,
-      Imbalance imbalance,
-      double tolerance,
-      Integer[] order,
-      int[] tried) {
-    double lowest = lowest(schedulingPlan, scheduleConfig, order);
-    for (int at = order.length - 1; at > 0; at--) {
-      int source = order[at];
-      if (score(schedulingPlan.store(source), scheduleConfig) - lowest
-          <= tolerance + ClusterView.SIZE_MIN) {
-        return false;
-      }
-      int[] held = schedulingPlan.view().held(source);
-      int from = held.length == 0 ? 0 : (int) (schedulingPlan.view().round() * 17 % held.length);
-      while (tried[source] < Math.min(TRIES_PER_STORE, held.length)) {
-        RegionInfo region =
-            schedulingPlan.view().region(held[(from + tried[source]++) % held.length]);
-        Peer peer = peerOn(schedulingPlan, region, source);
-        if (peer != null
-            && move(
-                    schedulingPlan,
-                    scheduleConfig,
-                    isolation,
-                    imbalance,
-                    tolerance,
-                    order,
-                    region,
-                    peer)
-                instanceof SchedulingDecision.Planned planned
-            && schedulingPlan.isBelowLimit(
-                planned.operator(), scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT))) {
-          schedulingPlan.add(planned.operator());
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  private static double lowest(
-      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, Integer[] order) {
-    for (int store : order) {
-      if (StoreFilterReason.ofTarget(schedulingPlan.store(store), scheduleConfig) == null
-          && isBelowLimit(schedulingPlan, scheduleConfig, store)) {
-        return score(schedulingPlan.store(store), scheduleConfig);
-      }
-    }
-    return Double.MAX_VALUE;
+    return Pass.of(view, scheduleConfig).plan(PLANNED_PER_ROUND);
   }
 
   private static boolean isBelowLimit(SchedulingPlan plan, ScheduleConfig config, int store) {
@@ -120,20 +57,10 @@ public final class BalanceRegions implements Scheduler {
   @Override
   public SchedulingDecision judge(
       ClusterView view, ScheduleConfig scheduleConfig, RegionInfo region) {
-    SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    Isolation isolation = new Isolation(view, scheduleConfig);
-    Integer[] order = byScore(schedulingPlan, scheduleConfig);
+    Pass pass = Pass.of(view, scheduleConfig);
     StringBuilder description = new StringBuilder();
     for (Peer peer : region.descriptor().peers()) {
-      SchedulingDecision schedulingDecision = move(
-          schedulingPlan,
-          scheduleConfig,
-          isolation,
-          new Imbalance(schedulingPlan, scheduleConfig),
-          tolerance(view, scheduleConfig),
-          order,
-          region,
-          peer);
+      SchedulingDecision schedulingDecision = pass.move(region, peer);
       if (schedulingDecision.isPlanned()) {
         return schedulingDecision;
       }
@@ -142,61 +69,168 @@ public final class BalanceRegions implements Scheduler {
     return SchedulingDecision.nothing(description.toString());
   }
 
-  /** Decides whether this replica should move to another store. */
-  private static SchedulingDecision move(
-      SchedulingPlan schedulingPlan,
-      ScheduleConfig scheduleConfig,
-      Isolation isolation,
-      Imbalance imbalance,
-      double tolerance,
-      Integer[] order,
-      RegionInfo region,
-      Peer peer) {
-    int source = schedulingPlan.view().indexOf(peer.store());
-    String fixed = whyNotMovable(schedulingPlan, scheduleConfig, imbalance, region, peer);
-    if (fixed != null) {
-      return SchedulingDecision.nothing(fixed);
+  /** The state of one pass over the stores. */
+  private static final class Pass {
+    private final SchedulingPlan plan;
+    private final ScheduleConfig config;
+    private final Isolation isolation;
+    private final Imbalance imbalance;
+    private final double tolerance;
+
+    /** A move must leave its target at or below this score. */
+    private final double ceiling;
+
+    private final int[] tried;
+    private Integer[] order;
+
+    private Pass(ClusterView view, ScheduleConfig config, double ceiling) {
+      this.plan = new SchedulingPlan(view);
+      this.config = config;
+      this.ceiling = ceiling;
+      isolation = new Isolation(view, config);
+      imbalance = new Imbalance(plan, config);
+      tolerance = tolerance(view, config);
+      tried = new int[view.storeCount()];
+      order = byScore(plan, config);
     }
-    StoreFilterReason storeFilterReason =
-        StoreFilterReason.ofSource(schedulingPlan.store(source), scheduleConfig);
-    if (storeFilterReason != null) {
-      return SchedulingDecision.nothing(() ->
-          "store " + peer.store() + " cannot give up a replica: " + storeFilterReason.words());
+
+    static Pass of(ClusterView view, ScheduleConfig config) {
+      double mean = view.stores().stream()
+          .filter(store -> store.isMeantToServe() && store.isUp())
+          .mapToDouble(store -> store.tally().bytes() * weight(store, config))
+          .average()
+          .orElse(0);
+      boolean filling = !new Pass(view.withoutLimits(), config, mean).plan(1).isEmpty();
+      return new Pass(view, config, filling ? mean : Double.POSITIVE_INFINITY);
     }
-    int[] others = schedulingPlan.storesOf(region, peer);
-    double apart = isolation.score(source, others);
-    double least = ClusterView.size(region) + tolerance;
-    double weight = weight(schedulingPlan.store(source), scheduleConfig);
-    double full = score(schedulingPlan.store(source), scheduleConfig);
-    boolean waits = false;
-    for (int target : order) {
-      double difference = full - score(schedulingPlan.store(target), scheduleConfig);
-      // Use the greater weight: otherwise a later round could reverse the move.
-      double needed = Math.max(
-          least * Math.max(weight, weight(schedulingPlan.store(target), scheduleConfig)),
-          imbalance.toleratedSize(region, source, target));
-      if (difference <= needed && waits) {
-        return SchedulingDecision.nothing("the emptier stores have reached region-schedule-limit");
+
+    List<Operator> plan(int max) {
+      while (plan.planned().size() < max && planOne()) {
+        order = byScore(plan, config);
       }
-      if (difference <= needed) {
-        return target == source
-            ? SchedulingDecision.nothing("no store is emptier than store " + peer.store())
-            : tooSmall(peer, schedulingPlan.store(target), difference, needed);
-      }
-      if (OperatorBuilder.refusal(schedulingPlan, scheduleConfig, isolation, others, region, target)
-              == null
-          && isolation.score(target, others) >= apart
-          && isWorthMoving(schedulingPlan, scheduleConfig, region, source, target)
-          && imbalance.isLoweredBy(region, source, target)) {
-        if (isBelowLimit(schedulingPlan, scheduleConfig, target)) {
-          return planned(
-              schedulingPlan, region, peer, schedulingPlan.store(target).id(), difference);
+      return plan.planned();
+    }
+
+    /** Plans one move. Tries the stores as sources in descending order of their score. */
+    private boolean planOne() {
+      double lowest = lowest();
+      for (int at = order.length - 1; at > 0; at--) {
+        int source = order[at];
+        if (score(plan.store(source), config) - lowest <= tolerance + ClusterView.SIZE_MIN) {
+          return false;
         }
-        waits = true;
+        int[] held = plan.view().held(source);
+        int from = held.length == 0 ? 0 : (int) (plan.view().round() * 17 % held.length);
+        while (tried[source] < Math.min(TRIES_PER_STORE, held.length)) {
+          RegionInfo region = plan.view().region(held[(from + tried[source]++) % held.length]);
+          Peer peer = peerOn(plan, region, source);
+          if (peer != null
+              && move(region, peer) instanceof SchedulingDecision.Planned planned
+              && plan.isBelowLimit(
+                  planned.operator(), config.count(Setting.REGION_SCHEDULE_LIMIT))) {
+            plan.add(planned.operator());
+            return true;
+          }
+        }
       }
+      return false;
     }
-    return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "
-        + OperatorBuilder.whyNoTarget(schedulingPlan, scheduleConfig, isolation, others, region));
+
+    private double lowest() {
+      for (int store : order) {
+        if (StoreFilterReason.ofTarget(plan.store(store), config) == null
+            && isBelowLimit(plan, config, store)) {
+          return score(plan.store(store), config);
+        }
+      }
+      return Double.MAX_VALUE;
+    }
+
+    /** Decides whether this replica should move to another store. */
+    SchedulingDecision move(RegionInfo region, Peer peer) {
+      String fixed = whyNotMovable(plan, config, imbalance, region, peer);
+      if (fixed != null) {
+        return SchedulingDecision.nothing(fixed);
+      }
+      int source = plan.view().indexOf(peer.store());
+      StoreView from = plan.store(source);
+      StoreFilterReason refusal = StoreFilterReason.ofSource(from, config);
+      if (refusal != null) {
+        return SchedulingDecision.nothing(
+            () -> "store " + peer.store() + " cannot give up a replica: " + refusal.words());
+      }
+      int[] others = plan.storesOf(region, peer);
+      double apart = isolation.score(source, others);
+      String waits = null;
+      for (int target : order) {
+        StoreView to = plan.store(target);
+        // Use the greater weight: otherwise a later round could reverse the move.
+        double needed = Math.max(
+            (ClusterView.size(region) + tolerance)
+                * Math.max(weight(from, config), weight(to, config)),
+            imbalance.toleratedSize(region, source, target));
+        if (score(from, config) - score(to, config) <= needed) {
+          return waits != null ? SchedulingDecision.nothing(waits) : tooSmall(from, to, needed);
+        }
+        if (OperatorBuilder.refusal(plan, config, isolation, others, region, target) == null
+            && isolation.score(target, others) >= apart
+            && isWorthMoving(plan, config, region, source, target)
+            && imbalance.isLoweredBy(region, source, target)) {
+          String notYet = whyNotYet(region, from, target);
+          if (notYet == null) {
+            return new SchedulingDecision.Planned(new Operator(
+                NAME,
+                Operator.Kind.REGION,
+                region,
+                OperatorBuilder.replace(plan, region, peer, to.id()),
+                reason(from, to)));
+          }
+          waits = waits == null ? notYet : waits;
+        }
+      }
+      return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "
+          + OperatorBuilder.whyNoTarget(plan, config, isolation, others, region));
+    }
+
+    private @Nullable String whyNotYet(RegionInfo region, StoreView from, int target) {
+      StoreView to = plan.store(target);
+      if (score(to, config) + ClusterView.size(region) * weight(to, config) > ceiling
+          && !StoreFilterReason.isLowOnSpace(from, config)) {
+        return "the stores that lack their share are filled first";
+      }
+      if (!isBelowLimit(plan, config, target)) {
+        return "the emptier stores have reached region-schedule-limit";
+      }
+      return plan.hasSlots(Operator.Kind.REGION, region, target)
+          ? null
+          : "it waits for running copies of other regions";
+    }
+
+    private String reason(StoreView from, StoreView to) {
+      long more = from.tally().bytes() - to.tally().bytes();
+      return more > tolerance && !StoreFilterReason.isLowOnSpace(from, config)
+          ? String.format(
+              "store %s is %.1f MiB fuller than store %s", from.id(), mib((double) more), to.id())
+          : String.format(
+              "the disk of store %s is %.0f %% full, that of store %s %.0f %%",
+              from.id(), 100 * usedShare(from), to.id(), 100 * usedShare(to));
+    }
+
+    private SchedulingDecision tooSmall(StoreView from, StoreView to, double needed) {
+      if (from.id().equals(to.id())) {
+        return SchedulingDecision.nothing("no store is emptier than store " + from.id());
+      }
+      return SchedulingDecision.nothing(() -> String.format(
+          "from store %s to %s the balance would improve too little: they differ by %.1f MiB, %s",
+          from.id(),
+          to.id(),
+          mib((double) (from.tally().bytes() - to.tally().bytes())),
+          weight(from, config) > 1 || weight(to, config) > 1
+              ? String.format(
+                  "their disks are %.0f and %.0f %% full",
+                  100 * usedShare(from), 100 * usedShare(to))
+              : String.format("the minimum is %.1f", mib(needed))));
+    }
   }
 
   private static @Nullable String whyNotMovable(
@@ -232,22 +266,10 @@ public final class BalanceRegions implements Scheduler {
         || weight(plan.store(from), config) > weight(plan.store(to), config);
   }
 
-  private static SchedulingDecision planned(
-      SchedulingPlan schedulingPlan, RegionInfo region, Peer peer, StoreId to, double difference) {
-    return new SchedulingDecision.Planned(new Operator(
-        NAME,
-        Operator.Kind.REGION,
-        region,
-        OperatorBuilder.replace(schedulingPlan, region, peer, to),
-        String.format(
-            "store %s is %.1f MiB fuller than store %s", peer.store(), mib(difference), to)));
-  }
-
-  private static SchedulingDecision tooSmall(
-      Peer peer, StoreView target, double difference, double needed) {
-    return SchedulingDecision.nothing(() -> String.format(
-        "from store %s to %s the balance would improve too little: they differ by %.1f MiB, the minimum is %.1f",
-        peer.store(), target.id(), mib(difference), mib(needed)));
+  /** Returns 0 before the store's first report. */
+  private static double usedShare(StoreView store) {
+    StoreView.Disk disk = store.disk();
+    return disk.capacity() == 0 ? 0 : 1 - (double) disk.available() / disk.capacity();
   }
 
   private static double mib(double bytes) {
@@ -301,14 +323,12 @@ public final class BalanceRegions implements Scheduler {
   }
 
   static double weight(StoreView store, ScheduleConfig scheduleConfig) {
-    StoreView.Disk disk = store.disk();
     double high = scheduleConfig.ratio(Setting.HIGH_SPACE_RATIO);
     double low = scheduleConfig.ratio(Setting.LOW_SPACE_RATIO);
-    if (disk.capacity() == 0 || low <= high) {
+    if (low <= high) {
       return 1;
     }
-    double full = 1 - (double) disk.available() / disk.capacity();
-    return 1 + STEEP * Math.min(1, Math.max(0, (full - high) / (low - high)));
+    return 1 + STEEP * Math.min(1, Math.max(0, (usedShare(store) - high) / (low - high)));
   }
 
   private static @Nullable Peer peerOn(

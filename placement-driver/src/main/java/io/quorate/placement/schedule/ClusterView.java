@@ -40,13 +40,20 @@ public final class ClusterView {
    *
    * @param running operators in progress
    * @param resting regions whose last operator ended recently, with a message that says so
+   * @param abandoned ids of the learners whose move was given up
    */
-  public record Busy(Map<RegionId, Operator> running, Map<RegionId, String> resting) {
+  public record Busy(
+      Map<RegionId, Operator> running, Map<RegionId, String> resting, Set<Long> abandoned) {
     public static final Busy NONE = new Busy(Map.of(), Map.of());
 
     public Busy {
       running = Map.copyOf(running);
       resting = Map.copyOf(resting);
+      abandoned = Set.copyOf(abandoned);
+    }
+
+    public Busy(Map<RegionId, Operator> running, Map<RegionId, String> resting) {
+      this(running, resting, Set.of());
     }
   }
 
@@ -144,16 +151,18 @@ public final class ClusterView {
       running.put(operator.region().descriptor().id(), operator);
       schedulingPlan.influence(operator, operator.region(), /* admitted= */ false);
     }
-    return with(schedulingPlan.stores(), new Busy(running, busy.resting()));
+    return with(schedulingPlan.stores(), new Busy(running, busy.resting(), busy.abandoned()));
   }
 
-  /** Returns the view without store limits and retry pauses, which only delay operators. */
+  /**
+   * Returns the view without store limits, copy slots and retry pauses, which only delay operators.
+   */
   public ClusterView withoutLimits() {
     return with(
         Arrays.stream(stores)
             .map(store -> store.with(StoreView.Quota.FREE, store.tally()))
             .toArray(StoreView[]::new),
-        new Busy(busy.running(), Map.of()));
+        new Busy(busy.running(), Map.of(), busy.abandoned()));
   }
 
   private ClusterView with(StoreView[] changed, Busy nowBusy) {

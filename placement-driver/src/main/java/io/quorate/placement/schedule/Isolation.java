@@ -1,5 +1,6 @@
 package io.quorate.placement.schedule;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +61,14 @@ final class Isolation {
       }
     }
     return score;
+  }
+
+  /** Returns how far these stores are from each other; greater is better. */
+  double spread(int[] stores) {
+    return Arrays.stream(stores)
+        .filter(store -> store >= 0)
+        .mapToDouble(store -> score(store, stores))
+        .sum();
   }
 
   private double distance(int one, int other) {

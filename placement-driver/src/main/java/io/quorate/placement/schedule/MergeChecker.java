@@ -6,6 +6,8 @@ import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -123,6 +125,11 @@ public final class MergeChecker implements Scheduler {
     boolean rightMoves = right.approximateBytes() <= left.approximateBytes();
     RegionInfo mover = rightMoves ? right : left;
     RegionInfo stays = rightMoves ? left : right;
+    Isolation isolation = schedulingPlan.isolation(scheduleConfig);
+    if (isolation.spread(schedulingPlan.storesOf(stays, null))
+        < isolation.spread(schedulingPlan.storesOf(mover, null))) {
+      return SchedulingDecision.nothing(StoreFilterReason.ISOLATION.words());
+    }
     List<Step> steps = align(schedulingPlan, scheduleConfig, mover, stays);
     return steps.isEmpty()
         ? SchedulingDecision.nothing(
@@ -149,7 +156,7 @@ public final class MergeChecker implements Scheduler {
     }
     long age = schedulingPlan.view().nowNanos() - region.health().rangeSince();
     if (age < scheduleConfig.nanos(Setting.SPLIT_MERGE_INTERVAL)) {
-      return Optional.of("was split, merged or first reported only " + age / 1_000_000_000
+      return Optional.of("was split or first reported only " + age / 1_000_000_000
           + " s ago (split-merge-interval)");
     }
     return HotRegions.isHot(region, scheduleConfig) ? Optional.of("is hot") : Optional.empty();
@@ -174,8 +181,7 @@ public final class MergeChecker implements Scheduler {
     // Remove the leader last, so that the leadership is transferred only once.
     leaving.sort((one, other) ->
         Boolean.compare(OperatorBuilder.leads(mover, one), OperatorBuilder.leads(mover, other)));
-    List<Step> steps = new ArrayList<>();
-    int at = 0;
+    List<Integer> targets = new ArrayList<>();
     for (Peer peer : stays.descriptor().peers()) {
       if (mover.descriptor().peerOn(peer.store()).isPresent()) {
         continue;
@@ -185,10 +191,26 @@ public final class MergeChecker implements Scheduler {
       StoreFilterReason storeFilterReason = store < 0
           ? StoreFilterReason.SILENT
           : StoreFilterReason.ofTarget(schedulingPlan.store(store), scheduleConfig);
-      if (storeFilterReason != null || at >= leaving.size()) {
+      if (storeFilterReason != null || targets.size() >= leaving.size()) {
         return List.of();
       }
-      steps.addAll(OperatorBuilder.replace(schedulingPlan, mover, leaving.get(at++), peer.store()));
+      targets.add(store);
+    }
+    Isolation isolation = schedulingPlan.isolation(scheduleConfig);
+    List<Step> steps = new ArrayList<>();
+    for (Peer old : leaving.subList(0, targets.size())) {
+      // The nearest store takes its place, so that the region keeps its zones between the moves.
+      int[] from = {schedulingPlan.view().indexOf(old.store())};
+      Integer nearest = Collections.min(
+          targets, Comparator.comparingDouble(store -> isolation.score(store, from)));
+      targets.remove(nearest);
+      StoreId target = schedulingPlan.store(nearest).id();
+      steps.addAll(OperatorBuilder.add(target));
+      if (OperatorBuilder.leads(mover, old)) {
+        // An old follower may have been removed by then.
+        steps.add(new Step.TransferLeader(old.store(), target));
+      }
+      steps.add(new Step.Remove(old));
     }
     return steps;
   }

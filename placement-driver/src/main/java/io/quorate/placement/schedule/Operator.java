@@ -46,6 +46,15 @@ public record Operator(String by, Kind kind, RegionInfo region, List<Step> steps
         .toList();
   }
 
+  /** Returns the steps that copy the region, from the one with this index on. */
+  List<Step.AddLearner> copiesFrom(int step) {
+    return steps.stream()
+        .skip(step)
+        .filter(Step.AddLearner.class::isInstance)
+        .map(Step.AddLearner.class::cast)
+        .toList();
+  }
+
   /** Returns the number of replica ids that must be allocated before the operator is admitted. */
   public int idsWanted() {
     return (int) steps.stream()

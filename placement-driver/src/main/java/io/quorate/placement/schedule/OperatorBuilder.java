@@ -22,7 +22,14 @@ final class OperatorBuilder {
    */
   static List<Step> replace(
       SchedulingPlan schedulingPlan, RegionInfo region, Peer old, StoreId target) {
-    List<Step> steps = new ArrayList<>(add(target));
+    return replace(schedulingPlan, region, old, new Step.AddLearner(target, 0));
+  }
+
+  /** Same, with a learner that may exist already. */
+  static List<Step> replace(
+      SchedulingPlan schedulingPlan, RegionInfo region, Peer old, Step.AddLearner copy) {
+    StoreId target = copy.store();
+    List<Step> steps = new ArrayList<>(List.of(copy, new Step.Promote(target)));
     if (leads(region, old)) {
       steps.add(
           new Step.TransferLeader(old.store(), successor(schedulingPlan, region, old, target)));
@@ -100,8 +107,9 @@ final class OperatorBuilder {
   }
 
   /**
-   * Returns the best store for a repair: the farthest from the others, then one that is below
-   * replica-schedule-limit, then the least loaded. -1 if no store is allowed.
+   * Returns the best store for a repair: the farthest from the others, then one that can begin now,
+   * then the least loaded. -1 if no store is allowed, or if a farther one only has to wait for a
+   * limit.
    *
    * @param others indexes of the stores whose replicas stay
    * @param atLeast minimum distance from the others; exclusive if {@code strictly}
@@ -118,15 +126,22 @@ final class OperatorBuilder {
     int best = -1;
     double bestScore = 0;
     double bestLoad = 0;
+    double awaited = 0;
     for (int store = 0; store < schedulingPlan.storeCount(); store++) {
-      if (refusal(schedulingPlan, scheduleConfig, isolation, others, region, store) != null) {
+      StoreFilterReason refusal =
+          refusal(schedulingPlan, scheduleConfig, isolation, others, region, store);
+      double score = isolation.score(store, others);
+      if (refusal != null) {
+        if (refusal.isLimit() && couldVote(schedulingPlan, isolation, others, region, store)) {
+          awaited = Math.max(awaited, score);
+        }
         continue;
       }
-      double score = isolation.score(store, others);
       if (score < atLeast || (strictly && score == atLeast)) {
         continue;
       }
       double load = schedulingPlan.isBelowLimit(store, Operator.Kind.REPLICA, limit)
+              && schedulingPlan.hasSlots(Operator.Kind.REPLICA, region, store)
           ? BalanceRegions.score(schedulingPlan.store(store), scheduleConfig)
           : Double.POSITIVE_INFINITY;
       if (best < 0 || score > bestScore || (score == bestScore && load < bestLoad)) {
@@ -135,7 +150,16 @@ final class OperatorBuilder {
         bestLoad = load;
       }
     }
-    return best;
+    return bestScore < awaited ? -1 : best;
+  }
+
+  /** Returns whether the store could hold a further voter once it is up and has space. */
+  static boolean couldVote(
+      SchedulingPlan plan, Isolation isolation, int[] others, RegionInfo region, int store) {
+    return plan.store(store).keepsReplicas()
+        && !plan.store(store).isLearner()
+        && !holds(plan, region, store)
+        && !isolation.isTooClose(store, others);
   }
 
   static @Nullable StoreFilterReason refusal(

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -45,6 +46,9 @@ public final class OperatorController {
   private static final long FAST_MILLIS_PER_MIB = 600;
 
   private static final long SLOW_MILLIS_PER_MIB = 6_000;
+
+  /** A step is overdue after this share of its time limit. */
+  private static final double OVERDUE = 0.2;
 
   /** The state of an operator. */
   public enum State {
@@ -85,11 +89,16 @@ public final class OperatorController {
   /** A command and the store that receives it. */
   public record Dispatch(StoreId store, PlacementCommand order) {}
 
-  private record Sent(StoreId store, int step, long atNanos) {}
+  private record Sent(StoreId store, int step, long version, long atNanos) {}
 
   private final ScheduleConfig scheduleConfig;
   private final StoreQuota quota;
   private final LeaderRamp ramp = new LeaderRamp();
+  private final CopyTracker copies = new CopyTracker();
+
+  /** Ids of the last learners whose move was given up. The replica checker continues all others. */
+  private final Deque<Long> abandoned = new ArrayDeque<>();
+
   private final Map<RegionId, Progress> running = new LinkedHashMap<>();
   private final Map<RegionId, Sent> sent = new HashMap<>();
   private final Map<RegionId, Progress> coolingDown = new LinkedHashMap<>();
@@ -127,9 +136,13 @@ public final class OperatorController {
     }
     if (before != null) {
       end(before, State.REPLACED, "replaced by " + operator.by(), nowNanos);
+      if (operator.idsWanted() > 0) {
+        abandon(before.operator());
+      }
     }
     Operator numbered = operator.withIds(ids);
     charge(numbered, nowNanos);
+    copies.onStep(numbered, 0, nowNanos);
     coolingDown.remove(planned.id());
     running.put(
         planned.id(),
@@ -164,6 +177,7 @@ public final class OperatorController {
     while (progress.step() < steps.size() && steps.get(progress.step()).isDone(region)) {
       progress = progress.at(progress.step() + 1, nowNanos);
       running.put(region.descriptor().id(), progress);
+      copies.onStep(progress.operator(), progress.step(), nowNanos);
     }
     Optional<String> unexpected = unexpectedMembers(progress, region);
     if (unexpected.isPresent()) {
@@ -215,7 +229,9 @@ public final class OperatorController {
       return Optional.empty();
     }
     Sent last = sent.get(progress.operator().id());
+    long version = region.descriptor().epoch().version();
     boolean due = last == null
+        || last.version() != version
         || last.step() != progress.step()
         || !last.store().equals(leader.store())
         || nowNanos - last.atNanos() >= scheduleConfig.nanos(Setting.OPERATOR_RESEND_INTERVAL);
@@ -224,7 +240,8 @@ public final class OperatorController {
     }
     Optional<PlacementCommand> order = step.order(region);
     if (order.isPresent()) {
-      sent.put(progress.operator().id(), new Sent(leader.store(), progress.step(), nowNanos));
+      sent.put(
+          progress.operator().id(), new Sent(leader.store(), progress.step(), version, nowNanos));
     }
     return order.map(created -> new Dispatch(leader.store(), created));
   }
@@ -268,6 +285,10 @@ public final class OperatorController {
       } else if (nowNanos - progress.stepNanos() >= timeoutNanos(step, region.get())) {
         end(progress, State.TIMEOUT, "'" + step + "' timed out", nowNanos);
       } else {
+        copies.check(
+            region.get(),
+            silent,
+            nowNanos - progress.stepNanos() > OVERDUE * timeoutNanos(step, region.get()));
         heard(region.get(), nowNanos).ifPresent(due::add);
       }
     }
@@ -350,14 +371,23 @@ public final class OperatorController {
     Progress over = progress.ended(how, reason, nowNanos);
     running.remove(id);
     sent.remove(id);
+    copies.onEnded(id, nowNanos);
     if (how == State.TIMEOUT || how == State.CANCELLED) {
       coolingDown.put(id, over);
+      abandon(progress.operator());
     }
     endedCounts.merge(how, 1L, Long::sum);
     ended.addFirst(over);
     endedKeyBytes += keyBytes(over.operator());
     while (ended.size() > (endedKeyBytes > ENDED_KEY_BYTES ? 1 : ENDED_KEPT)) {
       endedKeyBytes -= keyBytes(ended.removeLast().operator());
+    }
+  }
+
+  private void abandon(Operator operator) {
+    operator.copiesFrom(0).forEach(step -> abandoned.addFirst(step.replica()));
+    while (abandoned.size() > ENDED_KEPT) {
+      abandoned.removeLast();
     }
   }
 
@@ -397,7 +427,7 @@ public final class OperatorController {
                 + "), operator-retry-pause is not over");
       }
     });
-    return new ClusterView.Busy(under, rest);
+    return new ClusterView.Busy(under, rest, Set.copyOf(abandoned));
   }
 
   /** Takes the newest reports of all running stores, which decide their shares of leaders. */
@@ -421,7 +451,12 @@ public final class OperatorController {
     return new StoreView.Quota(
         left.add(),
         left.remove(),
-        ramp.share(store, uptime.toNanos(), longestUptime.toNanos(), nowNanos));
+        ramp.share(store, uptime.toNanos(), longestUptime.toNanos(), nowNanos),
+        copies.freeSlots(store));
+  }
+
+  public CopyTracker copies() {
+    return copies;
   }
 
   public Collection<Progress> running() {

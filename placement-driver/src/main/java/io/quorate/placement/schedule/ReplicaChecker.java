@@ -3,17 +3,19 @@ package io.quorate.placement.schedule;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.placement.registry.RegionInfo;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the configured number of voters for every region, on available stores, as far apart as the
- * location labels allow. It corrects in this order: unneeded learners, replicas of removed servers,
- * lost replicas, missing replicas, surplus replicas, replicas on draining stores, and badly placed
- * replicas (as in TiKV's PD, schedule/checker/replica_checker.go).
+ * location labels allow. It corrects in this order: learners without an operator, replicas of
+ * removed servers, lost replicas, missing replicas, surplus replicas, replicas on draining stores,
+ * and badly placed replicas (as in TiKV's PD, schedule/checker/replica_checker.go).
  */
 public final class ReplicaChecker implements Scheduler {
   public static final String NAME = "replica-checker";
@@ -33,26 +35,25 @@ public final class ReplicaChecker implements Scheduler {
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     Patrol patrol = new Patrol(schedulingPlan, scheduleConfig);
-    int limit = scheduleConfig.count(Setting.REPLICA_SCHEDULE_LIMIT);
+
     int[] suspects = patrol.suspects();
     int count = suspects.length;
     int from = count == 0 ? 0 : (int) (view.round() * 31 % count);
+    List<RegionInfo> complete = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       RegionInfo region = view.region(suspects[from + i < count ? from + i : from + i - count]);
       if (patrol.isFine(region) || schedulingPlan.busy(region) != null) {
         continue;
       }
-      if (patrol.searches >= SEARCHES_PER_ROUND) {
-        break;
-      }
-      int leader = schedulingPlan.leader(region);
-      if (leader >= 0
-          && schedulingPlan.isBelowLimit(leader, Operator.Kind.REPLICA, limit)
-          && patrol.evaluate(region) instanceof SchedulingDecision.Planned planned
-          && schedulingPlan.isBelowLimit(planned.operator(), limit)) {
-        schedulingPlan.add(planned.operator());
+      if (patrol.isUrgent(region)) {
+        patrol.repair(region);
+      } else {
+        complete.add(region);
       }
     }
+    // Regions that cannot be repaired must not use up the searches of a drain.
+    patrol.searches = 0;
+    complete.forEach(patrol::repair);
     return schedulingPlan.planned();
   }
 
@@ -74,6 +75,10 @@ public final class ReplicaChecker implements Scheduler {
     private final int wanted;
     private final long downNanos;
     private final boolean[] unhealthy;
+
+    /** The mean bytes of a store when all drains have ended. */
+    private final long share;
+
     private int searches;
 
     Patrol(SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
@@ -82,10 +87,12 @@ public final class ReplicaChecker implements Scheduler {
       isolation = new Isolation(schedulingPlan.view(), scheduleConfig);
       wanted = scheduleConfig.count(Setting.MAX_REPLICAS);
       downNanos = scheduleConfig.nanos(Setting.MAX_STORE_DOWN_TIME);
+      List<StoreView> stores = schedulingPlan.view().stores();
+      share = stores.stream().mapToLong(store -> store.tally().bytes()).sum()
+          / Math.max(1, stores.stream().filter(StoreView::keepsReplicas).count());
       unhealthy = new boolean[schedulingPlan.storeCount()];
       for (int i = 0; i < unhealthy.length; i++) {
-        unhealthy[i] =
-            schedulingPlan.store(i).isGivenUp() || schedulingPlan.store(i).isDraining();
+        unhealthy[i] = !schedulingPlan.store(i).keepsReplicas();
       }
     }
 
@@ -139,6 +146,33 @@ public final class ReplicaChecker implements Scheduler {
         }
       }
       return isolation.isWidest(stores);
+    }
+
+    /**
+     * Returns whether the region lacks a replica or is already being copied. It has the first claim
+     * to the limits.
+     */
+    boolean isUrgent(RegionInfo region) {
+      List<Peer> peers = region.descriptor().peers();
+      return peers.size() < wanted
+          || peers.stream()
+              .anyMatch(peer -> peer.role() == PeerRole.LEARNER
+                  || isLost(region, peer)
+                  || isCorrupt(region, peer)
+                  || !isOn(peer, StoreView::isUp));
+    }
+
+    /** Plans what the region needs, if the limits allow it. */
+    void repair(RegionInfo region) {
+      int limit = scheduleConfig.count(Setting.REPLICA_SCHEDULE_LIMIT);
+      int leader = schedulingPlan.leader(region);
+      if (searches < SEARCHES_PER_ROUND
+          && leader >= 0
+          && schedulingPlan.isBelowLimit(leader, Operator.Kind.REPLICA, limit)
+          && evaluate(region) instanceof SchedulingDecision.Planned planned
+          && schedulingPlan.isBelowLimit(planned.operator(), limit)) {
+        schedulingPlan.add(planned.operator());
+      }
     }
 
     SchedulingDecision evaluate(RegionInfo region) {
@@ -195,7 +229,7 @@ public final class ReplicaChecker implements Scheduler {
       }
       for (Peer peer : peers) {
         if (isOn(peer, StoreView::isDraining)) {
-          return replace(region, peer, "on a draining store");
+          return drain(region, peer, "on a draining store");
         }
       }
       return better(region);
@@ -208,7 +242,44 @@ public final class ReplicaChecker implements Scheduler {
             ? SchedulingDecision.nothing(() -> peer + " has not caught up yet")
             : planned(region, List.of(new Step.Promote(peer.store())), "a voter is missing");
       }
-      return planned(region, List.of(new Step.Remove(peer)), "a learner that no operator needs");
+      return continueMove(region, peer)
+          .orElseGet(() ->
+              planned(region, List.of(new Step.Remove(peer)), "a learner that no operator needs"));
+    }
+
+    /**
+     * Completes the move of a region that is expensive to copy. Its operator was lost with PD's
+     * leader, or replaced by a command.
+     */
+    private Optional<SchedulingDecision> continueMove(RegionInfo region, Peer learner) {
+      if (CopySlots.neededBy(region) == 0
+          || schedulingPlan.view().busy().abandoned().contains(learner.replica())
+          || region.descriptor().peers().size() != wanted + 1
+          || isLost(region, learner)
+          || isCorrupt(region, learner)
+          || !isOn(learner, store -> store.isMeantToServe() && !store.isLearner())
+          || region.descriptor().peers().stream()
+              .anyMatch(peer -> !peer.equals(learner)
+                  && (peer.role() != PeerRole.VOTER || isCorrupt(region, peer)))) {
+        return Optional.empty();
+      }
+      Peer old = worst(region);
+      int[] others = schedulingPlan.storesOf(region, old);
+      int from = schedulingPlan.view().indexOf(old.store());
+      int to = schedulingPlan.view().indexOf(learner.store());
+      boolean spreadsLess = from >= 0
+          && isolation.score(to, others)
+              < isolation.score(from, schedulingPlan.storesOf(region, learner));
+      return spreadsLess
+          ? Optional.empty()
+          : Optional.of(planned(
+              region,
+              OperatorBuilder.replace(
+                  schedulingPlan,
+                  region,
+                  old,
+                  new Step.AddLearner(learner.store(), learner.replica())),
+              "its move to store " + learner.store() + " has begun"));
     }
 
     private boolean isOn(Peer peer, Predicate<StoreView> kind) {
@@ -222,8 +293,10 @@ public final class ReplicaChecker implements Scheduler {
      */
     private SchedulingDecision leave(RegionInfo region, Peer peer, int voters) {
       if (voters <= wanted) {
-        SchedulingDecision moved = replace(region, peer, "on a removed server");
-        if (moved.isPlanned() || anyStore(region, peer, StoreFilterReason::isLimit) >= 0) {
+        SchedulingDecision moved = drain(region, peer, "on a removed server");
+        if (moved.isPlanned()
+            || anyStore(region, peer, StoreFilterReason::isLimit) >= 0
+            || replace(region, peer, "on a removed server").isPlanned()) {
           return moved;
         }
       }
@@ -340,9 +413,59 @@ public final class ReplicaChecker implements Scheduler {
               "a replica is missing");
     }
 
-    private SchedulingDecision replace(RegionInfo region, Peer old, String reason) {
+    /**
+     * Moves a replica that must leave its store. While it works, it waits for a store that keeps
+     * the region's spread, and for an emptier store rather than filling one that has its share.
+     */
+    private SchedulingDecision drain(RegionInfo region, Peer old, String reason) {
       int[] others = schedulingPlan.storesOf(region, old);
       int target = search(region, others, 0, /* strictly= */ false);
+      if (target >= 0 && isOn(old, StoreView::isUp)) {
+        double spread = isolation.score(target, others);
+        boolean spreadsLess =
+            spread < isolation.score(schedulingPlan.view().indexOf(old.store()), others);
+        for (int store = 0; store < schedulingPlan.storeCount(); store++) {
+          double score = isolation.score(store, others);
+          if (OperatorBuilder.couldVote(schedulingPlan, isolation, others, region, store)
+              && (score > spread
+                  ? spreadsLess
+                  : score == spread && savesAMove(region, store, target))) {
+            return waitFor(store, old + " is " + reason);
+          }
+        }
+      }
+      return replace(region, old, reason, target);
+    }
+
+    /**
+     * Returns whether balancing would pass the region's bytes on from the target to the busy store.
+     */
+    private boolean savesAMove(RegionInfo region, int busy, int target) {
+      StoreView emptier = schedulingPlan.store(busy);
+      StoreView fuller = schedulingPlan.store(target);
+      StoreFilterReason refusal = StoreFilterReason.ofTarget(emptier, scheduleConfig);
+      return CopySlots.neededBy(region) > 0
+          && (refusal == null || refusal == StoreFilterReason.ADD_LIMIT)
+          && fuller.tally().bytes() + region.approximateBytes() > share
+          && BalanceRegions.score(fuller, scheduleConfig)
+                  - BalanceRegions.score(emptier, scheduleConfig)
+              > 2.0 * region.approximateBytes();
+    }
+
+    private SchedulingDecision waitFor(int store, String reason) {
+      StoreView awaited = schedulingPlan.store(store);
+      StoreFilterReason refusal = StoreFilterReason.ofTarget(awaited, scheduleConfig);
+      return SchedulingDecision.nothing(() -> reason + ", and waits for store " + awaited.id()
+          + ": " + (refusal == null ? "it is busy with other regions" : refusal.words()));
+    }
+
+    private SchedulingDecision replace(RegionInfo region, Peer old, String reason) {
+      int[] others = schedulingPlan.storesOf(region, old);
+      return replace(region, old, reason, search(region, others, 0, /* strictly= */ false));
+    }
+
+    private SchedulingDecision replace(RegionInfo region, Peer old, String reason, int target) {
+      int[] others = schedulingPlan.storesOf(region, old);
       return target < 0
           ? SchedulingDecision.nothing(
               () -> old + " is " + reason + ", but no store accepts a replacement: "
@@ -365,14 +488,10 @@ public final class ReplicaChecker implements Scheduler {
      * on a full store.
      */
     private Peer worst(RegionInfo region) {
-      List<Peer> peers = region.descriptor().peers();
-      Peer worst = peers.get(0);
-      for (Peer peer : peers) {
-        if (compareUse(region, peer, worst) < 0) {
-          worst = peer;
-        }
-      }
-      return worst;
+      return region.descriptor().peers().stream()
+          .filter(peer -> peer.role() == PeerRole.VOTER)
+          .min((one, other) -> compareUse(region, one, other))
+          .orElseThrow();
     }
 
     private int compareUse(RegionInfo region, Peer one, Peer other) {

@@ -16,8 +16,13 @@ import io.quorate.model.StoreDescriptor;
 public final class Retirement {
   private Retirement() {}
 
-  /** Returns whether the store is draining and certainly has no replica left. */
-  public static boolean isDue(StoreView store, ClusterView view) {
+  /**
+   * Returns whether the store is draining and no region needs it. A live store first deletes its
+   * replicas.
+   *
+   * @param dead whether this leader has missed its heartbeats, rather than not received one yet
+   */
+  public static boolean isDue(StoreView store, ClusterView view, boolean dead) {
     if (!store.isDraining() || store.tally().replicas() > 0) {
       return false;
     }
@@ -26,7 +31,7 @@ public final class Retirement {
       return false;
     }
     boolean neverReturns = store.isLeaving() || LostAddress.isLost(store.store().peerAddress());
-    if (neverReturns && isRecoveryComplete(view)) {
+    if ((neverReturns || (dead && knowsAllKeys(view))) && isRecoveryComplete(view)) {
       return true;
     }
     return store.liveness() == StoreDescriptor.State.DOWN

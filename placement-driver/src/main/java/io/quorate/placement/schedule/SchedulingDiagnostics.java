@@ -34,7 +34,7 @@ public final class SchedulingDiagnostics {
     for (Scheduler rule : rules) {
       SchedulingDecision schedulingDecision = rule.judge(view, scheduleConfig, region);
       String what = schedulingDecision instanceof SchedulingDecision.Planned planned
-          ? "plans " + planned.operator().steps() + ": " + schedulingDecision.why()
+          ? "plans " + planned.operator().steps() + ": " + why(view, schedulingDecision)
           : "nothing: " + schedulingDecision.why();
       lines.add(rule.name() + (paused.contains(rule.name()) ? " (paused) " : " ") + what);
     }
@@ -72,24 +72,31 @@ public final class SchedulingDiagnostics {
     return lines;
   }
 
+  private static String why(ClusterView view, SchedulingDecision decision) {
+    return decision instanceof SchedulingDecision.Planned planned
+            && !new SchedulingPlan(view).hasSlots(planned.operator())
+        ? decision.why() + "; it waits for running copies of other regions"
+        : decision.why();
+  }
+
   private static String description(@Nullable StoreFilterReason storeFilterReason) {
     return storeFilterReason == null ? "welcome" : "none, because " + storeFilterReason.words();
   }
 
   private static String balance(ClusterView view, ScheduleConfig scheduleConfig, StoreView store) {
-    double sum = 0;
-    int count = 0;
-    for (StoreView other : view.stores()) {
-      if (other.isMeantToServe() && other.isUp()) {
-        sum += BalanceRegions.score(other, scheduleConfig);
-        count++;
-      }
-    }
+    double mean = view.stores().stream()
+        .filter(other -> other.isMeantToServe() && other.isUp())
+        .mapToLong(other -> other.tally().bytes())
+        .average()
+        .orElse(0);
     return String.format(
-        "balance: its score is %.1f MiB, the average %.1f, differences up to %.1f are tolerated",
-        BalanceRegions.score(store, scheduleConfig) / (1 << 20),
-        sum / Math.max(1, count) / (1 << 20),
-        BalanceRegions.tolerance(view, scheduleConfig) / (1 << 20));
+        "balance: it holds %.1f MiB, the average is %.1f, differences up to %.1f are tolerated%s",
+        (double) store.tally().bytes() / (1 << 20),
+        mean / (1 << 20),
+        BalanceRegions.tolerance(view, scheduleConfig) / (1 << 20),
+        BalanceRegions.weight(store, scheduleConfig) > 1
+            ? "; its disk is above high-space-ratio, so its data weigh more"
+            : "");
   }
 
   private static List<String> remaining(
@@ -109,7 +116,7 @@ public final class SchedulingDiagnostics {
       Peer peer = region.descriptor().peerOn(store.id()).orElse(null);
       String what = running != null
           ? "in progress: " + running
-          : checker.judge(view, scheduleConfig, region).why();
+          : why(view, checker.judge(view, scheduleConfig, region));
       lines.add("region " + region.descriptor().id() + " (" + peer + "): " + what);
     }
     if (held.length > REGIONS_NAMED) {

@@ -37,6 +37,8 @@ final class SchedulingPlan {
   /** Running and planned operators by the index of each store they count against. Filled on use. */
   private final Map<Operator.Kind, int[]> operators = new EnumMap<>(Operator.Kind.class);
 
+  private @Nullable Isolation isolation;
+
   SchedulingPlan(ClusterView view) {
     this.view = view;
     stores = view.storesCopy();
@@ -48,6 +50,14 @@ final class SchedulingPlan {
 
   ClusterView view() {
     return view;
+  }
+
+  /** Returns the distances of the stores, which are computed at the first call. */
+  Isolation isolation(ScheduleConfig config) {
+    if (isolation == null) {
+      isolation = new Isolation(view, config);
+    }
+    return isolation;
   }
 
   StoreView store(int index) {
@@ -79,10 +89,29 @@ final class SchedulingPlan {
   }
 
   /**
-   * Returns whether each store that the operator counts against is below the limit for its kind.
+   * Returns whether each store that the operator counts against is below the limit for its kind,
+   * and its copies can run now.
    */
   boolean isBelowLimit(Operator operator, int limit) {
-    return countedStores(operator).allMatch(store -> isBelowLimit(store, operator.kind(), limit));
+    return countedStores(operator).allMatch(store -> isBelowLimit(store, operator.kind(), limit))
+        && hasSlots(operator);
+  }
+
+  /** Returns whether the new copies of the operator can run now. */
+  boolean hasSlots(Operator operator) {
+    return operator.idsWanted() == 0
+        || receivers(operator)
+            .mapToInt(view::indexOf)
+            .allMatch(to -> hasSlots(operator.kind(), operator.region(), to));
+  }
+
+  /** Returns whether the region's leader can copy it to the store now. */
+  boolean hasSlots(Operator.Kind kind, RegionInfo region, int to) {
+    int from = leader(region);
+    return CopySlots.neededBy(region) == 0
+        || (from >= 0
+            && stores[from].quota().slots().maySend(kind)
+            && stores[to].quota().slots().mayReceive(kind));
   }
 
   private int[] operators(Operator.Kind kind) {
@@ -116,9 +145,7 @@ final class SchedulingPlan {
   }
 
   private static Stream<StoreId> receivers(Operator operator) {
-    return operator.steps().stream()
-        .flatMap(
-            step -> step instanceof Step.AddLearner add ? Stream.of(add.store()) : Stream.empty());
+    return operator.copiesFrom(0).stream().map(Step.AddLearner::store);
   }
 
   private static Stream<StoreId> changedStores(Operator operator, Step step) {
@@ -206,6 +233,9 @@ final class SchedulingPlan {
   void influence(Operator operator, RegionInfo now, boolean admitted) {
     long size = ClusterView.size(now);
     double cost = admitted ? 0 : cost(now);
+    if (!admitted) {
+      takeSlots(operator);
+    }
     for (Step step : operator.steps()) {
       if (step instanceof Step.AddLearner add) {
         if (now.descriptor().peerOn(add.store()).isEmpty()) {
@@ -234,6 +264,21 @@ final class SchedulingPlan {
         change(
             transfer.to(), 0, 0, tally -> tally.moreLeaders(1, now.load().mean().bytes()));
       }
+    }
+  }
+
+  private void takeSlots(Operator operator) {
+    int slots = operator.copiesFrom(0).isEmpty() ? 0 : CopySlots.neededBy(operator.region());
+    leaderStore(operator).forEach(store -> takeSlots(store, operator.kind(), slots, 0));
+    receivers(operator).forEach(store -> takeSlots(store, operator.kind(), 0, slots));
+  }
+
+  private void takeSlots(StoreId id, Operator.Kind kind, int sent, int received) {
+    int index = view.indexOf(id);
+    if (index >= 0) {
+      StoreView store = stores[index];
+      stores[index] = store.with(
+          store.quota().with(store.quota().slots().less(kind, sent, received)), store.tally());
     }
   }
 

@@ -42,7 +42,7 @@ public sealed interface Step {
   /**
    * Adds a learner. Complete when it has caught up.
    *
-   * @param replica 0 until the operator is admitted
+   * @param replica 0 until the operator is admitted, unless the learner exists already
    */
   record AddLearner(StoreId store, long replica) implements Step {
     private Peer peer() {
@@ -58,13 +58,18 @@ public sealed interface Step {
 
     @Override
     public Optional<PlacementCommand> order(RegionInfo region) {
+      if (region.descriptor().peers().contains(peer())) {
+        return Optional.empty();
+      }
       return Optional.of(change(region, PlacementCommand.ChangePeer.Change.ADD_LEARNER, peer()));
     }
 
     @Override
     public List<Peer> after(List<Peer> before) {
       List<Peer> after = new ArrayList<>(before);
-      after.add(peer());
+      if (!before.contains(peer())) {
+        after.add(peer());
+      }
       return after;
     }
 

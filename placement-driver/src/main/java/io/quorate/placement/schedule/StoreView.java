@@ -74,7 +74,11 @@ public record StoreView(
    * @param leaderShare below 1: balancing gives the store only this share of the mean number of
    *     leaders
    */
-  public record Quota(double add, double remove, double leaderShare) {
+  public record Quota(double add, double remove, double leaderShare, CopySlots slots) {
+    public Quota(double add, double remove, double leaderShare) {
+      this(add, remove, leaderShare, CopySlots.UNLIMITED);
+    }
+
     public Quota(double add, double remove) {
       this(add, remove, 1);
     }
@@ -82,7 +86,11 @@ public record StoreView(
     public static final Quota FREE = new Quota(1_000, 1_000);
 
     Quota less(double added, double removed) {
-      return new Quota(add - added, remove - removed, leaderShare);
+      return new Quota(add - added, remove - removed, leaderShare, slots);
+    }
+
+    Quota with(CopySlots free) {
+      return new Quota(add, remove, leaderShare, free);
     }
   }
 
@@ -152,6 +160,11 @@ public record StoreView(
         || LostAddress.isLost(store.peerAddress())
         || (liveness == StoreDescriptor.State.DOWN
             && store.state() != StoreDescriptor.State.MAINTENANCE);
+  }
+
+  /** Returns whether it is neither drained nor given up. */
+  boolean keepsReplicas() {
+    return !isGivenUp() && !isDraining();
   }
 
   /** Returns whether its replicas must not vote yet. */

@@ -31,6 +31,7 @@ import io.quorate.proto.PlacementError;
 import io.quorate.proto.RegionDescriptor;
 import io.quorate.proto.RegionEpoch;
 import io.quorate.proto.RegionHeartbeat;
+import io.quorate.proto.SplitRegionsRequest;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.WhyRegionRequest;
 import io.quorate.proto.WhyStoreRequest;
@@ -117,6 +118,10 @@ class AdminIT {
 
   /** Sends a heartbeat of the leader on store 1 for its region. */
   private void report(RegionDescriptor region) {
+    report(region, 1 << 20);
+  }
+
+  private void report(RegionDescriptor region, long bytes) {
     leaderLine.onNext(HeartbeatRequest.newBuilder()
         .setEnvelope(caller.envelope().toBuilder().setFromStore(1).setFromIncarnation(101))
         .setStore(StoreStats.newBuilder().setRegionCount(1).setLeaderCount(1))
@@ -127,7 +132,7 @@ class AdminIT {
                 .findFirst()
                 .orElseThrow())
             .setTerm(5)
-            .setApproximateBytes(1 << 20))
+            .setApproximateBytes(bytes))
         .build());
   }
 
@@ -401,6 +406,24 @@ class AdminIT {
                 .build())
             .getSchedulersList())
         .hasSize(8);
+  }
+
+  @Test
+  void heartbeatsDuringASplitRequestDoNotDivideItsKeys() {
+    SplitRegionsRequest.Builder split =
+        SplitRegionsRequest.newBuilder().setEnvelope(caller.envelope());
+    for (int key = 0; key < 1_000; key++) {
+      split.addKeys(ByteString.copyFromUtf8("k" + key));
+    }
+    report(region());
+    await().atMost(TIMEOUT).until(() -> !admin.splitRegions(split.build()).hasError());
+    for (int round = 0; round < 10; round++) {
+      for (int bytes = 0; bytes < 50; bytes++) {
+        report(region(), bytes);
+      }
+
+      assertThat(admin.splitRegions(split.build()).getOperatorsCount()).isEqualTo(1);
+    }
   }
 
   @Test

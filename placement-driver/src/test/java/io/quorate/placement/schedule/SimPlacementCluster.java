@@ -132,11 +132,15 @@ final class SimPlacementCluster {
   }
 
   void quota(long id, double add, double remove) {
+    quota(id, new StoreView.Quota(add, remove));
+  }
+
+  void quota(long id, StoreView.Quota quota) {
     StoreView store = stores.get(id);
     if (store == null) {
       throw new IllegalArgumentException("store " + id);
     }
-    stores.put(id, store.with(new StoreView.Quota(add, remove), store.tally()));
+    stores.put(id, store.with(quota, store.tally()));
   }
 
   /** Adds a region. If {@code led} is true, the first peer is the leader. */
@@ -242,14 +246,17 @@ final class SimPlacementCluster {
     }
     RegionInfo region = region(operator.id().value());
     for (Step step : operator.withIds(() -> nextReplica++).steps()) {
-      if (step instanceof Step.Split split) {
-        region = split(region, split.keys().get(0));
-      } else {
-        region =
-            step instanceof Step.Merge merge ? merge(region, merge.right()) : execute(region, step);
-      }
+      region = after(region, step);
     }
     put(region);
+  }
+
+  /** Executes one step, and returns the region as its leader would report it. */
+  RegionInfo after(RegionInfo region, Step step) {
+    if (step instanceof Step.Split split) {
+      return split(region, split.keys().get(0));
+    }
+    return step instanceof Step.Merge merge ? merge(region, merge.right()) : execute(region, step);
   }
 
   /** Adds the left half as a new region, and returns the right one as its store reports it. */

@@ -328,6 +328,21 @@ public final class RaftHost implements AutoCloseable {
         .map(running -> running.logTruncator().logBytes());
   }
 
+  /**
+   * Returns the bytes that the running snapshot downloads have stored, by group id.
+   *
+   * @hidden
+   */
+  public Map<Long, Long> downloadedBytes() {
+    Map<Long, Long> downloads = new HashMap<>();
+    groups.forEach((id, group) -> {
+      if (group.snapshots().gate().isClosed()) {
+        downloads.put(id, group.snapshots().gate().storedBytes());
+      }
+    });
+    return downloads;
+  }
+
   private void truncateLogs() {
     ranges.expire();
     Map<Long, List<TruncationBound>> messages = new HashMap<>();

@@ -409,6 +409,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .setDiskStalled(!engine.raft().diskStall().isEmpty())
         .setRegionCount(engine.regions().size())
         .setLeaderCount(leaders)
+        .putAllDownloadedBytes(engine.raft().downloadedBytes())
         .setHighestRevision(engine.highestRevision());
     engine
         .raft()

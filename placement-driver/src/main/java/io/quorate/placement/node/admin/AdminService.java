@@ -176,23 +176,33 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
    * Groups split keys by their region. Keys that already are a region boundary are omitted later.
    */
   private Map<RegionInfo, List<Bytes>> splitKeys(SplitRegionsRequest request) {
-    Map<RegionInfo, List<Bytes>> splitKeys = new LinkedHashMap<>();
     if (request.getKeysCount() == 0) {
-      region(request.getRegionId()).ifPresent(region -> splitKeys.put(region, List.of()));
-      return splitKeys;
+      return region(request.getRegionId())
+          .map(region -> Map.of(region, List.<Bytes>of()))
+          .orElse(Map.of());
     }
     Bytes prefix = NamespaceKeys.prefix(Selection.current().namespace());
-    request.getKeysList().stream()
+    List<Bytes> keys = request.getKeysList().stream()
         .map(Bytes::of)
         .map(prefix::concat)
         .sorted()
         .distinct()
-        .forEach(key -> {
-          List<RegionInfo> found = group.registry().regions(KeyRange.single(key), 1);
-          found.forEach(region ->
-              splitKeys.computeIfAbsent(region, any -> new ArrayList<>()).add(key));
-        });
-    return splitKeys;
+        .toList();
+    // One read: a heartbeat between two keys would give their region a second operator, which
+    // replaces the first.
+    return group
+        .registry()
+        .read(known -> {
+          Map<RegionInfo, List<Bytes>> byRegion = new LinkedHashMap<>();
+          for (Bytes key : keys) {
+            known
+                .regions(KeyRange.single(key), 1)
+                .forEach(region ->
+                    byRegion.computeIfAbsent(region, any -> new ArrayList<>()).add(key));
+          }
+          return byRegion;
+        })
+        .orElse(Map.of());
   }
 
   @Override
@@ -351,6 +361,9 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
                 ? TimeUnit.NANOSECONDS.toMillis(progress.endedNanos() - progress.startedNanos())
                 : 0);
     operator.steps().forEach(step -> status.addSteps(step.toString()));
+    if (!ended) {
+      schedules.backlog(operator.id()).ifPresent(left -> status.setMovesLeft(left.toWire()));
+    }
     return status.build();
   }
 

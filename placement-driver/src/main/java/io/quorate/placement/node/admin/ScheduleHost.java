@@ -18,6 +18,7 @@ import io.quorate.placement.registry.RegistryHost;
 import io.quorate.placement.schedule.ClusterView;
 import io.quorate.placement.schedule.DroppedRegionChecker;
 import io.quorate.placement.schedule.MergeChecker;
+import io.quorate.placement.schedule.MoveBacklog;
 import io.quorate.placement.schedule.Operator;
 import io.quorate.placement.schedule.OperatorController;
 import io.quorate.placement.schedule.Planner;
@@ -234,7 +235,7 @@ public final class ScheduleHost implements PlacementCommandSource {
 
   /**
    * Returns the current input for the schedulers; empty if this member is not the leader. Changes
-   * nothing.
+   * no decision.
    */
   Optional<ClusterView> view() {
     Optional<ClusterInfo> clusterInfo = registry().heard();
@@ -252,6 +253,7 @@ public final class ScheduleHost implements PlacementCommandSource {
         return Optional.empty();
       }
       stores = StoreViews.of(cluster, group.image().servers(), open);
+      open.copies().onReports(StoreViews.downloads(cluster));
       busy = open.busy(now);
       number = round;
     }
@@ -261,12 +263,32 @@ public final class ScheduleHost implements PlacementCommandSource {
             scheduleConfig.preferredZones().resolved(group.image().namespaces().table())));
   }
 
-  /** Returns whether the schedulers would plan an operator if no limit held it back. */
-  boolean hasMoreToDo() {
-    return view()
-        .filter(view -> !Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow())
-            .isEmpty())
-        .isPresent();
+  /**
+   * The work that lies ahead.
+   *
+   * @param moreToDo whether the schedulers would plan an operator if no limit held it back
+   */
+  record Outlook(boolean moreToDo, MoveBacklog moves) {}
+
+  /** Empty if this member is not the leader. */
+  Optional<Outlook> outlook() {
+    return view().flatMap(view -> {
+      List<Operator> next =
+          Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow());
+      return backlog(MoveBacklog.waitingBytes(view, scheduleConfig, next))
+          .map(moves -> new Outlook(!next.isEmpty(), moves));
+    });
+  }
+
+  private synchronized Optional<MoveBacklog> backlog(long waitingBytes) {
+    return Optional.ofNullable(operatorController)
+        .map(open -> open.copies().total(waitingBytes, nowNanos()));
+  }
+
+  /** Returns what the region's running operator has left to copy. */
+  synchronized Optional<MoveBacklog> backlog(RegionId region) {
+    return Optional.ofNullable(operatorController)
+        .map(open -> open.copies().backlog(region, nowNanos()));
   }
 
   /**
@@ -398,7 +420,7 @@ public final class ScheduleHost implements PlacementCommandSource {
   /** Retires drained stores that have no replicas left. */
   private void retire(ClusterView view) {
     for (StoreView store : view.stores()) {
-      if (Retirement.isDue(store, view)
+      if (Retirement.isDue(store, view, registry().isSilent(store.id()))
           && !hasReplica(store.id())
           && retiring.compareAndSet(false, true)) {
         group.propose(

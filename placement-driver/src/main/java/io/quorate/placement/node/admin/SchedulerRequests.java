@@ -47,8 +47,14 @@ final class SchedulerRequests {
   void list(ListSchedulersRequest request, StreamObserver<SchedulersResponse> out) {
     Optional<PlacementError> refusal = check.apply(request.getEnvelope());
     // Before the running operators are counted, so that one that starts in between is not missed.
-    boolean more = refusal.isEmpty() && schedules.hasMoreToDo();
-    AdminService.respond(out, schedulers(refusal).toBuilder().setMoreToDo(more).build());
+    Optional<ScheduleHost.Outlook> outlook =
+        refusal.isEmpty() ? schedules.outlook() : Optional.empty();
+    SchedulersResponse.Builder response = schedulers(refusal).toBuilder();
+    outlook.ifPresent(ahead -> response.setMoreToDo(ahead.moreToDo()));
+    outlook
+        .filter(any -> response.getPlanning())
+        .ifPresent(ahead -> response.setMovesLeft(ahead.moves().toWire()));
+    AdminService.respond(out, response.build());
   }
 
   void pause(PauseSchedulerRequest request, StreamObserver<SchedulersResponse> out) {

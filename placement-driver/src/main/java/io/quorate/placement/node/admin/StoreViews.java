@@ -1,6 +1,7 @@
 package io.quorate.placement.node.admin;
 
 import io.quorate.health.ClosedClientPorts;
+import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.ClusterInfo;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongBiFunction;
 
 /** Converts the reports of the stores into the input of the schedulers. Stateless. */
 final class StoreViews {
@@ -72,7 +74,8 @@ final class StoreViews {
     return new StoreView.Quota(
         removing || stats.getFilling() ? StoreView.Quota.FREE.add() : limits.add(),
         limits.remove(),
-        stats.getStarting() ? 0 : limits.leaderShare());
+        stats.getStarting() ? 0 : limits.leaderShare(),
+        limits.slots());
   }
 
   /**
@@ -97,6 +100,20 @@ final class StoreViews {
                   uptime(store).toNanos(), stats.getProposals(), stats.getProposalMicros())));
     }
     return reports;
+  }
+
+  /**
+   * Returns the bytes that a store has reported of its running download of a region; 0 without one.
+   */
+  static ToLongBiFunction<StoreId, RegionId> downloads(ClusterInfo cluster) {
+    Map<StoreId, StoreStats> stats = new HashMap<>();
+    cluster
+        .stores()
+        .forEach(
+            store -> store.stats().ifPresent(last -> stats.put(store.store().id(), last)));
+    return (store, region) -> stats
+        .getOrDefault(store, StoreStats.getDefaultInstance())
+        .getDownloadedBytesOrDefault(region.value(), 0);
   }
 
   private static Duration uptime(ClusterInfo.StoreInfo store) {

@@ -143,6 +143,7 @@ public final class HealthHost {
         .sum();
     cluster.setReplication(Replication.newBuilder()
         .setMaxReplicas(schedule.count(Setting.MAX_REPLICAS))
+        .addAllLocationLabels(labels)
         .addAllIsolationLabels(labels.subList(0, levels))
         .setBootstrapStores(group.image().isBootstrapped() ? 0 : config.bootstrapStores()));
     cluster.addAllServers(group.image().servers().getServersList());

@@ -1,0 +1,47 @@
+package io.quorate.placement.schedule;
+
+import io.quorate.placement.registry.RegionInfo;
+
+/**
+ * The free slots of a store for copies of regions. A store sends four snapshots at a time, and
+ * receives four. A large region takes several slots, so that it arrives before the next one slows
+ * it. A copy may start while both of its stores have a free slot.
+ *
+ * @param sendRepair like {@code send}, but counts only repairs: they do not wait for other copies
+ * @param receiveRepair likewise
+ */
+public record CopySlots(int send, int receive, int sendRepair, int receiveRepair) {
+  private static final int PER_STORE = 4;
+  private static final long BYTES_PER_SLOT = 64L << 20;
+
+  /** A smaller region is copied long before the heartbeat that would free its slot. */
+  private static final long MIN_BYTES = 4L << 20;
+
+  static final CopySlots IDLE = all(PER_STORE);
+  static final CopySlots UNLIMITED = all(Integer.MAX_VALUE);
+
+  private static CopySlots all(int free) {
+    return new CopySlots(free, free, free, free);
+  }
+
+  /** Returns the slots that a copy of the region takes on each of its two stores. */
+  static int neededBy(RegionInfo region) {
+    long bytes = region.approximateBytes();
+    return bytes < MIN_BYTES ? 0 : (int) Math.min(PER_STORE, 1 + (bytes - 1) / BYTES_PER_SLOT);
+  }
+
+  boolean maySend(Operator.Kind kind) {
+    return (kind == Operator.Kind.REPLICA ? sendRepair : send) > 0;
+  }
+
+  boolean mayReceive(Operator.Kind kind) {
+    return (kind == Operator.Kind.REPLICA ? receiveRepair : receive) > 0;
+  }
+
+  CopySlots less(Operator.Kind kind, int sent, int received) {
+    return kind == Operator.Kind.REPLICA
+        ? new CopySlots(
+            send - sent, receive - received, sendRepair - sent, receiveRepair - received)
+        : new CopySlots(send - sent, receive - received, sendRepair, receiveRepair);
+  }
+}
