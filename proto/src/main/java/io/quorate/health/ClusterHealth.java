@@ -43,6 +43,10 @@ public final class ClusterHealth {
     return majorities;
   }
 
+  public ZoneFailures zoneFailures() {
+    return ZoneFailures.of(cluster, stores, totals, majorities.placement());
+  }
+
   /** Returns what needs attention, the worst first. */
   public List<Problem> problems() {
     return Problems.of(cluster, stores, regions, totals);

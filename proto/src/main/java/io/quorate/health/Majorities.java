@@ -34,6 +34,10 @@ public final class Majorities {
             .toList());
   }
 
+  VoterGroup placement() {
+    return placement;
+  }
+
   /**
    * Returns how many further processes may fail, whichever they are, without the loss of a
    * majority.

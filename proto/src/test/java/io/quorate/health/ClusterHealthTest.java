@@ -2,6 +2,7 @@ package io.quorate.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.health.ZoneFailures.Zone;
 import io.quorate.model.KeyRange;
 import io.quorate.model.LostAddress;
 import io.quorate.model.Peer;
@@ -99,6 +100,34 @@ class ClusterHealthTest {
     return health()
         .majorities()
         .removalRefusal(ServerMembers.of(cluster.build()).get(id - 1));
+  }
+
+  @Test
+  void zoneMayFailIfNoMajorityNeedsIt() {
+    servers(4);
+    cluster.removePlacementMembers(3);
+    region(1, 2, 3);
+    assertThat(health().zoneFailures().zones()).isEmpty();
+
+    cluster.getReplicationBuilder().addLocationLabels("city");
+    for (int id = 1; id <= 4; id++) {
+      store(id).getStoreBuilder().putLabels("city", "c" + id % 3);
+    }
+    assertThat(health().zoneFailures().zones()).hasSize(3).allMatch(Zone::mayFail);
+    assertThat(health().zoneFailures().includesPlacement()).isTrue();
+
+    region(1, 2, 4);
+    assertThat(health().zoneFailures().zones())
+        .filteredOn(zone -> !zone.mayFail())
+        .containsExactly(new Zone("c1", 1, false));
+
+    kill(3);
+    assertThat(health().zoneFailures().zones())
+        .containsExactly(
+            new Zone("c0", 0, false), new Zone("c1", 2, true), new Zone("c2", 1, true));
+
+    cluster.getPlacementMembersBuilder(0).setAddress("elsewhere:2381");
+    assertThat(health().zoneFailures().includesPlacement()).isFalse();
   }
 
   @Test

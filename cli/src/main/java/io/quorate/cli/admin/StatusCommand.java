@@ -1,29 +1,38 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.cli.text.MovesText;
 import io.quorate.client.placement.HealthQuery;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.console.json.OperatorJson;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.Problem;
 import io.quorate.health.RegionState;
+import io.quorate.health.ZoneFailures;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MembersResponse;
+import io.quorate.proto.MovesLeft;
 import io.quorate.proto.PlacementMember;
+import io.quorate.proto.SchedulersResponse;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -41,7 +50,12 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin
   private Output output = new Output();
 
-  private record State(MembersResponse members, OracleState oracle, ClusterHealth health) {
+  /** @param moves empty if PD does not know them, or the user may not see them */
+  private record State(
+      MembersResponse members,
+      OracleState oracle,
+      ClusterHealth health,
+      Optional<MovesLeft> moves) {
     List<StoreStatus> stores() {
       return health.stores();
     }
@@ -133,6 +147,10 @@ public final class StatusCommand implements Callable<Integer> {
               : ", " + state.readOnly() + " read-only for lack of disk space"));
       out.println(
           "revision  " + state.oracle.revision() + ", compacted " + state.oracle.compacted());
+      state
+          .moves
+          .filter(left -> left.getBytes() > 0)
+          .ifPresent(left -> out.println(MovesText.after("moving    ", left)));
       printRoundTrips(state, out);
       printProblems(state.health, out);
     });
@@ -167,6 +185,7 @@ public final class StatusCommand implements Callable<Integer> {
     int survived = health.majorities().failuresSurvived();
     out.println(
         "survives  " + survived + (survived == 1 ? " further failure" : " further failures"));
+    printZones(health.zoneFailures(), out);
     health
         .problems()
         .forEach(problem -> out.printf(
@@ -174,6 +193,25 @@ public final class StatusCommand implements Callable<Integer> {
             problem.severity().name().toLowerCase(Locale.ROOT),
             problem.message(),
             problem.command()));
+  }
+
+  private static void printZones(ZoneFailures failures, PrintWriter out) {
+    for (ZoneFailures.Zone zone : failures.zones()) {
+      List<String> stopped = new ArrayList<>();
+      if (zone.regions() > 0) {
+        stopped.add(zone.regions() + (zone.regions() == 1 ? " region" : " regions"));
+      }
+      if (zone.placement()) {
+        stopped.add("the placement drivers");
+      }
+      out.println("zone      " + zone.name()
+          + (zone.mayFail()
+              ? " may fail"
+                  + (failures.includesPlacement()
+                      ? ""
+                      : ", unless the placement drivers need it: their zones are unknown")
+              : " must not fail: " + String.join(" and ", stopped) + " would have no majority"));
+    }
   }
 
   private static String disk(PlacementMember pd, List<MemberDisk> disks) {
@@ -192,7 +230,21 @@ public final class StatusCommand implements Callable<Integer> {
     return new State(
         members,
         members.getBootstrapped() ? placement.oracle().current().join() : OracleState.NONE,
-        HealthQuery.request(placement));
+        HealthQuery.request(placement),
+        members.getBootstrapped() ? moves(placement) : Optional.empty());
+  }
+
+  private static Optional<MovesLeft> moves(PlacementClient placement) {
+    try {
+      return Optional.of(placement.admin().listSchedulers().join())
+          .filter(SchedulersResponse::hasMovesLeft)
+          .map(SchedulersResponse::getMovesLeft);
+    } catch (CompletionException e) {
+      if (Failure.of(e).exitCode() != ExitCode.REFUSED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   private static Map<String, Object> json(State state) {
@@ -227,6 +279,14 @@ public final class StatusCommand implements Callable<Integer> {
     json.put("round_trip_ms", roundTrips(state));
     json.put("revision", state.oracle.revision());
     json.put("compacted", state.oracle.compacted());
+    state.moves.ifPresent(left -> json.put("moves", OperatorJson.of(left)));
+    ZoneFailures failures = state.health.zoneFailures();
+    if (!failures.zones().isEmpty()) {
+      Map<String, Boolean> zones = new LinkedHashMap<>();
+      failures.zones().forEach(zone -> zones.put(zone.name(), zone.mayFail()));
+      json.put("zone_may_fail", zones);
+      json.put("pd_zones_known", failures.includesPlacement());
+    }
     return json;
   }
 }

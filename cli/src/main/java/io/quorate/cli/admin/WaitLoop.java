@@ -2,10 +2,12 @@ package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
+import io.quorate.cli.text.MovesText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.model.StoreId;
 import io.quorate.proto.ChangeMemberResponse;
+import io.quorate.proto.MovesLeft;
 import io.quorate.proto.OperatorStatus;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,16 +40,39 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
   /** Number of ended operators that are searched for the awaited ones. */
   private static final int ENDED_LISTED = 1_000;
 
+  /** Prints a state when it changes, and the data left with it, or at most every two seconds. */
+  private final class ProgressLine {
+    private static final long REPEAT_NANOS = 2_000_000_000L;
+
+    private String state = "";
+    private String printed = "";
+    private long readAt;
+
+    void update(String now, Supplier<MovesLeft> left) {
+      if (now.equals(state) && System.nanoTime() - readAt < REPEAT_NANOS) {
+        return;
+      }
+      String line = now + MovesText.after("; ", left.get());
+      if (!line.equals(printed)) {
+        print(line);
+      }
+      state = now;
+      printed = line;
+      readAt = System.nanoTime();
+    }
+  }
+
   /** Waits for operators and returns their final state, or their current one after the timeout. */
   List<OperatorStatus> operators(List<OperatorStatus> ordered) {
     Map<Long, OperatorStatus> known = new HashMap<>();
-    Map<Long, String> reported = new HashMap<>();
+    Map<Long, ProgressLine> lines = new HashMap<>();
+    Consumer<OperatorStatus> report = operator -> lines
+        .computeIfAbsent(operator.getNumber(), any -> new ProgressLine())
+        .update(line(operator), operator::getMovesLeft);
     for (OperatorStatus operator : ordered) {
       // An operator may end before its state is read for the first time.
-      String line = line(operator);
       known.put(operator.getNumber(), operator);
-      reported.put(operator.getNumber(), line);
-      print(line);
+      report.accept(operator);
     }
     await(() -> {
       List<OperatorStatus> listed =
@@ -55,12 +81,7 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
         Optional<OperatorStatus> now = listed.stream().filter(is(operator)).findFirst();
         known.put(operator.getNumber(), now.orElseGet(() -> forgotten(operator)));
       }
-      known.forEach((number, operator) -> {
-        String line = line(operator);
-        if (!line.equals(reported.put(number, line))) {
-          print(line);
-        }
-      });
+      known.values().forEach(report);
       return known.values().stream()
           .noneMatch(operator -> operator.getState() == OperatorStatus.State.RUNNING);
     });
@@ -84,6 +105,7 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
         ? operator
         : operator.toBuilder()
             .setState(OperatorStatus.State.CANCELLED)
+            .clearMovesLeft()
             .setNote("the PD leader changed and the new one does not know this operator")
             .build();
   }
@@ -106,7 +128,8 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
         store,
         status -> status.getStore().getState() == StoreState.RETIRED,
         status -> "store " + store + " is " + status.getStore().getState() + ", holds "
-            + status.getStats().getRegionCount() + " replicas");
+            + status.getStats().getRegionCount() + " replicas",
+        () -> placement.admin().listSchedulers().join().getMovesLeft());
   }
 
   /** Waits until the store leads no region. Returns false after the timeout. */
@@ -115,23 +138,23 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
         store,
         status -> status.getStats().getLeaderCount() == 0,
         status -> "store " + store + " is " + status.getStore().getState() + ", leads "
-            + status.getStats().getLeaderCount() + " regions");
+            + status.getStats().getLeaderCount() + " regions",
+        MovesLeft::getDefaultInstance);
   }
 
   private interface Words {
     String of(StoreStatus status);
   }
 
-  private boolean store(StoreId store, Predicate<StoreStatus> done, Words words) {
-    String[] reported = {""};
+  private boolean store(
+      StoreId store, Predicate<StoreStatus> done, Words words, Supplier<MovesLeft> left) {
+    ProgressLine line = new ProgressLine();
     return await(() -> {
       Optional<StoreStatus> now = placement.listStores().join().stream()
           .filter(status -> status.getStore().getStoreId() == store.value())
           .findFirst();
-      now.map(words::of).filter(line -> !line.equals(reported[0])).ifPresent(line -> {
-        reported[0] = line;
-        print(line);
-      });
+      now.ifPresent(status ->
+          line.update(words.of(status), done.test(status) ? MovesLeft::getDefaultInstance : left));
       return now.filter(done).isPresent();
     });
   }

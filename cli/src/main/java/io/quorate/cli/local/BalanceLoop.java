@@ -1,6 +1,7 @@
 package io.quorate.cli.local;
 
 import io.quorate.cli.exit.Failure;
+import io.quorate.cli.text.MovesText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.proto.SchedulerStatus;
 import io.quorate.proto.SchedulersResponse;
@@ -69,7 +70,8 @@ record BalanceLoop(PlacementClient placement, PrintWriter progress) {
           .collect(Collectors.joining());
       return new State(
           "replicas " + counts(stores, StoreStats::getRegionCount) + "  leaders "
-              + counts(stores, StoreStats::getLeaderCount) + "  moving " + running + silent,
+              + counts(stores, StoreStats::getLeaderCount) + "  moving " + running
+              + MovesText.after("  ", schedulers.getMovesLeft()) + silent,
           silent.isEmpty()
               && schedulers.getPlanning()
               && running == 0

@@ -14,6 +14,7 @@ import io.quorate.health.Problem;
 import io.quorate.model.StoreId;
 import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.MembersResponse;
+import io.quorate.proto.SchedulersResponse;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -145,13 +146,19 @@ final class OverviewService {
             .toList());
   }
 
-  /** Running operators, then the newest that have ended. */
+  /** Running operators, then the newest that have ended, and the data left to move. */
   Object operators(ApiRequest request, QuorateClient client) {
     int ended = (int) Math.min(ENDED_OPERATORS_MAX, request.number("ended", 20));
-    return Map.of(
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put(
         "operators",
         client.placement().admin().listOperators(ended).join().stream()
             .map(OperatorJson::of)
             .toList());
+    SchedulersResponse schedulers = client.placement().admin().listSchedulers().join();
+    if (schedulers.hasMovesLeft()) {
+      json.put("moves", OperatorJson.of(schedulers.getMovesLeft()));
+    }
+    return json;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.console.json;
 
+import io.quorate.proto.MovesLeft;
 import io.quorate.proto.OperatorStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +9,16 @@ import java.util.Map;
 /** An operator of the placement driver as JSON. Stateless. */
 public final class OperatorJson {
   private OperatorJson() {}
+
+  /** The time is left out while it is unknown. */
+  public static Map<String, Object> of(MovesLeft left) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("left_bytes", left.getBytes());
+    if (left.getMillis() > 0) {
+      json.put("left_ms", left.getMillis());
+    }
+    return json;
+  }
 
   public static Map<String, Object> of(OperatorStatus operator) {
     Map<String, Object> json = new LinkedHashMap<>();

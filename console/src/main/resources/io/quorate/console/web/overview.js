@@ -73,11 +73,17 @@ export const OPERATORS = [
   { title: 'Ended', align: 'right', cell: ({ state: now, age_ms, took_ms }) => now === 'RUNNING' ? '' : `${duration(Math.max(0, age_ms - took_ms))} ago` },
 ];
 
-/** Operators, or why they are not shown. */
+function movesLeft({ left_bytes: bytes, left_ms: millis } = {}) {
+  if (!bytes) return '';
+  return ` · ${size(bytes)} left to move${millis ? `, about ${duration(millis)}` : ''}`;
+}
+
+/** Operators, or why they are not shown. Returns the data left to move, if they are known. */
 export async function operators(element, parameters, signal) {
   try {
     const answer = await get('/operators', parameters, signal);
     fill(element, table(OPERATORS, answer.operators, 'None is running, and none has ended since the placement driver started to lead.'));
+    return answer.moves;
   } catch (failure) {
     if (failure.status !== 403) throw failure;
     fill(element, el('p.dim', {}, 'Only users with the role root see operators.'));
@@ -92,13 +98,14 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const strip = el('section.strip', { 'aria-label': 'Traffic' }, charts.map(chart => chart.element));
   const span = el('select', { 'aria-label': 'Time', onchange: () => traffic.now() }, Object.keys(SPANS).map(name => el('option', {}, name)));
   const stores = el('div.wide');
+  const moving = el('span.dim');
   const disks = el('p.dim.capacity');
   const past = el('div.per-store');
   const requests = el('div.wide.requests');
   const slow = el('div.wide');
   const moves = el('div.wide.operators', { tabindex: 0 });
   main.append(summary, facts, warnings, el('div.bar.traffic', {}, el('h2', {}, 'Traffic'), span), strip,
-    el('section', {}, el('h2', {}, 'Stores'), disks, past, stores),
+    el('section', {}, el('h2', {}, 'Stores', moving), disks, past, stores),
     el('section', {}, el('h2', {}, 'Requests in the last minute', el('span.dim', {}, ' · percentiles of the slowest store')), requests),
     el('section', {}, el('h2', {}, 'Slow requests'), slow),
     el('section', {}, el('h2', {}, 'Operators'), moves));
@@ -117,7 +124,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
     fill(disks, capacity(answer.stores));
     fill(requests, operations(answer.stores));
     fill(slow, slowRequests(answer.stores));
-    await operators(moves, { ended: 15 }, signal);
+    fill(moving, movesLeft(await operators(moves, { ended: 15 }, signal)));
     recovered();
   }, 3000, failed);
   let loads = [];
