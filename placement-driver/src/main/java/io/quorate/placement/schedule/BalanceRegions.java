@@ -4,7 +4,9 @@ import io.quorate.model.Peer;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * the {@link Imbalance}. So no move is ever reversed (as in TiKV's PD,
  * schedulers/balance_region.go).
  *
- * <p>While a store below the mean can receive a replica, now or after a limit, only such stores
- * receive any. Another store would have to pass the data on later.
+ * <p>While a store can give a replica to one that lacks its share, now or after a limit, it gives
+ * none to others. They would have to pass the data on later.
  */
 public final class BalanceRegions implements Scheduler {
   public static final String NAME = "balance-region-scheduler";
@@ -46,7 +48,7 @@ public final class BalanceRegions implements Scheduler {
     if (view.storeCount() < 2) {
       return List.of();
     }
-    return Pass.of(view, scheduleConfig).plan(PLANNED_PER_ROUND);
+    return new Pass(view, scheduleConfig, /* onlyFills= */ false).plan();
   }
 
   private static boolean isBelowLimit(SchedulingPlan plan, ScheduleConfig config, int store) {
@@ -57,7 +59,7 @@ public final class BalanceRegions implements Scheduler {
   @Override
   public SchedulingDecision judge(
       ClusterView view, ScheduleConfig scheduleConfig, RegionInfo region) {
-    Pass pass = Pass.of(view, scheduleConfig);
+    Pass pass = new Pass(view, scheduleConfig, /* onlyFills= */ false);
     StringBuilder description = new StringBuilder();
     for (Peer peer : region.descriptor().peers()) {
       SchedulingDecision schedulingDecision = pass.move(region, peer);
@@ -77,35 +79,35 @@ public final class BalanceRegions implements Scheduler {
     private final Imbalance imbalance;
     private final double tolerance;
 
-    /** A move must leave its target at or below this score. */
-    private final double ceiling;
+    /** The mean score. A move fills a store if it leaves it at or below this. */
+    private final double share;
+
+    private final boolean onlyFills;
+
+    /** By store: whether it could fill another one without the limits. Computed on use. */
+    private final Map<Integer, Boolean> couldFill = new HashMap<>();
 
     private final int[] tried;
     private Integer[] order;
 
-    private Pass(ClusterView view, ScheduleConfig config, double ceiling) {
+    Pass(ClusterView view, ScheduleConfig config, boolean onlyFills) {
       this.plan = new SchedulingPlan(view);
       this.config = config;
-      this.ceiling = ceiling;
+      this.onlyFills = onlyFills;
       isolation = new Isolation(view, config);
       imbalance = new Imbalance(plan, config);
       tolerance = tolerance(view, config);
       tried = new int[view.storeCount()];
       order = byScore(plan, config);
-    }
-
-    static Pass of(ClusterView view, ScheduleConfig config) {
-      double mean = view.stores().stream()
-          .filter(store -> store.isMeantToServe() && store.isUp())
+      share = Arrays.stream(order)
+          .map(view::store)
           .mapToDouble(store -> store.tally().bytes() * weight(store, config))
           .average()
           .orElse(0);
-      boolean filling = !new Pass(view.withoutLimits(), config, mean).plan(1).isEmpty();
-      return new Pass(view, config, filling ? mean : Double.POSITIVE_INFINITY);
     }
 
-    List<Operator> plan(int max) {
-      while (plan.planned().size() < max && planOne()) {
+    List<Operator> plan() {
+      while (plan.planned().size() < PLANNED_PER_ROUND && planOne()) {
         order = byScore(plan, config);
       }
       return plan.planned();
@@ -119,18 +121,24 @@ public final class BalanceRegions implements Scheduler {
         if (score(plan.store(source), config) - lowest <= tolerance + ClusterView.SIZE_MIN) {
           return false;
         }
-        int[] held = plan.view().held(source);
-        int from = held.length == 0 ? 0 : (int) (plan.view().round() * 17 % held.length);
-        while (tried[source] < Math.min(TRIES_PER_STORE, held.length)) {
-          RegionInfo region = plan.view().region(held[(from + tried[source]++) % held.length]);
-          Peer peer = peerOn(plan, region, source);
-          if (peer != null
-              && move(region, peer) instanceof SchedulingDecision.Planned planned
-              && plan.isBelowLimit(
-                  planned.operator(), config.count(Setting.REGION_SCHEDULE_LIMIT))) {
-            plan.add(planned.operator());
-            return true;
-          }
+        if (planFrom(source)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private boolean planFrom(int source) {
+      int[] held = plan.view().held(source);
+      int from = held.length == 0 ? 0 : (int) (plan.view().round() * 17 % held.length);
+      while (tried[source] < Math.min(TRIES_PER_STORE, held.length)) {
+        RegionInfo region = plan.view().region(held[(from + tried[source]++) % held.length]);
+        Peer peer = peerOn(plan, region, source);
+        if (peer != null
+            && move(region, peer) instanceof SchedulingDecision.Planned planned
+            && plan.isBelowLimit(planned.operator(), config.count(Setting.REGION_SCHEDULE_LIMIT))) {
+          plan.add(planned.operator());
+          return true;
         }
       }
       return false;
@@ -176,7 +184,11 @@ public final class BalanceRegions implements Scheduler {
             && isolation.score(target, others) >= apart
             && isWorthMoving(plan, config, region, source, target)
             && imbalance.isLoweredBy(region, source, target)) {
-          String notYet = whyNotYet(region, from, target);
+          if (score(to, config) + ClusterView.size(region) * weight(to, config) > share
+              && mustFill(source)) {
+            return SchedulingDecision.nothing("the stores that lack their share are filled first");
+          }
+          String notYet = whyNotYet(region, target);
           if (notYet == null) {
             return new SchedulingDecision.Planned(new Operator(
                 NAME,
@@ -192,12 +204,16 @@ public final class BalanceRegions implements Scheduler {
           + OperatorBuilder.whyNoTarget(plan, config, isolation, others, region));
     }
 
-    private @Nullable String whyNotYet(RegionInfo region, StoreView from, int target) {
-      StoreView to = plan.store(target);
-      if (score(to, config) + ClusterView.size(region) * weight(to, config) > ceiling
-          && !StoreFilterReason.isLowOnSpace(from, config)) {
-        return "the stores that lack their share are filled first";
-      }
+    private boolean mustFill(int source) {
+      return onlyFills
+          || couldFill.computeIfAbsent(
+              source,
+              any -> !StoreFilterReason.isLowOnSpace(plan.store(source), config)
+                  && new Pass(plan.view().withoutLimits(), config, /* onlyFills= */ true)
+                      .planFrom(source));
+    }
+
+    private @Nullable String whyNotYet(RegionInfo region, int target) {
       if (!isBelowLimit(plan, config, target)) {
         return "the emptier stores have reached region-schedule-limit";
       }

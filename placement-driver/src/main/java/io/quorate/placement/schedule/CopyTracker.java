@@ -124,9 +124,10 @@ public final class CopyTracker {
   }
 
   /**
- * Records the progress of the downloads.
- *
- * @param downloaded returns the bytes that a store reports of its running download, or 0 */
+   * Records the progress of the downloads.
+   *
+   * @param downloaded returns the bytes that a store reports of its running download, or 0
+   */
   public void onReports(ToLongBiFunction<StoreId, RegionId> downloaded) {
     running.forEach((region, copies) -> {
       long bytes = downloaded.applyAsLong(copies.steps.get(0).store(), region);

@@ -117,6 +117,15 @@ class OperatorControllerTest {
   }
 
   @Test
+  void commandIsRepeatedAtOnceAfterASplit() {
+    admit(move, start, 0);
+    onMessage(start, 0);
+
+    assertThat(onMessage(region(2, 1, Set.of(), ONE, ONE, TWO, THREE), 1))
+        .contains("replica_id: 99", "version: 2");
+  }
+
+  @Test
   void aSplitInProgressDoesNotEndAMove() {
     admit(move, start, 0);
     assertThat(onMessage(region(2, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 1))
