@@ -1,12 +1,17 @@
 package io.quorate.embedded;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.client.QuorateException;
+import io.quorate.client.placement.AdminClient;
+import io.quorate.client.placement.Located;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeyRange;
 import io.quorate.model.PeerRole;
 import io.quorate.model.StoreId;
 import io.quorate.proto.ChangeStoreRequest;
+import io.quorate.region.split.SplitLimits;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.testing.SilentProxy;
@@ -73,6 +78,60 @@ class SilentSnapshotIT {
     } finally {
       betweenStores.forEach(SilentProxy::close);
     }
+  }
+
+  @Test
+  void itsRegionSplitsOnlyAfterTheMove() {
+    SplitLimits limits = new SplitLimits(64 << 20, 10, 1_000_000, 1L << 30);
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .stores(1)
+        .replicas(1)
+        .splitKeys(List.of(Bytes.utf8("b")))
+        .configureStores(store -> behindProxy(store.withSplit(store.split().withLimits(limits))))
+        .start()) {
+      AdminClient admin = cluster.client().placement().admin();
+      admin.pauseScheduler("balance-region-scheduler", Duration.ofHours(1)).join();
+      betweenStores.get(0).silenceNew();
+      cluster.startStore(2);
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> !admin
+              .movePeer(regions(cluster, "a").get(0).region().id(), new StoreId(1), new StoreId(2))
+              .join()
+              .isEmpty());
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> !regions(cluster, "a").get(0).pending().isEmpty());
+
+      fill(cluster, "a");
+      // Two splits of the neighbour, one after the other, enclose a whole check of all regions.
+      for (String prefix : List.of("b", "c")) {
+        fill(cluster, prefix);
+        Awaitility.await().atMost(TIMEOUT).until(() -> regions(cluster, prefix).size() > 1);
+      }
+      assertThat(regions(cluster, "a")).hasSize(1);
+
+      betweenStores.get(0).heal();
+      Awaitility.await().atMost(TIMEOUT).until(() -> regions(cluster, "a").size() > 1);
+    } finally {
+      betweenStores.forEach(SilentProxy::close);
+    }
+  }
+
+  private static void fill(EmbeddedCluster cluster, String prefix) {
+    for (int key = 0; key < 20; key++) {
+      cluster.client().blocking().put(Bytes.utf8(prefix + key), Bytes.utf8("value"));
+    }
+  }
+
+  private static List<Located> regions(EmbeddedCluster cluster, String prefix) {
+    return cluster
+        .client()
+        .placement()
+        .lookup(KeyRange.prefix(Bytes.utf8(prefix)), 0)
+        .join()
+        .regions();
   }
 
   /** Whether the new store has a replica, which then fetches its snapshot. */

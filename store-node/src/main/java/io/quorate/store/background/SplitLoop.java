@@ -3,6 +3,7 @@ package io.quorate.store.background;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
+import io.quorate.model.PeerRole;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
@@ -59,6 +60,9 @@ public final class SplitLoop implements AutoCloseable {
   /** A scan that has led to no split is repeated after this multiple of its time. */
   private static final int PAUSE_PER_SCAN = 10;
 
+  /** A move postpones the split of a region up to this size, or twice the largest split size. */
+  private static final long MOVING_BYTES = 2L << 30;
+
   /** Reason of the only splits that may cross the boundary of a namespace. */
   private static final String NAMESPACE = "new namespace";
 
@@ -77,6 +81,9 @@ public final class SplitLoop implements AutoCloseable {
    * ends.
    */
   private final Set<RegionId> ordered = ConcurrentHashMap.newKeySet();
+
+  /** The regions that the running check is about to split, with their epochs. */
+  private final Map<RegionId, RegionEpoch> due = new ConcurrentHashMap<>();
 
   private final BusyRegions busyRegions;
 
@@ -107,27 +114,66 @@ public final class SplitLoop implements AutoCloseable {
     postponedUntil.values().removeIf(until -> System.nanoTime() - until >= 0);
     indivisibleAt.keySet().removeIf(id -> engine.region(id).isEmpty());
     leasesAt.keySet().removeIf(id -> engine.region(id).isEmpty());
-    Optional<Double> replicasPerStore = Optional.empty();
-    for (RegionHost region : engine.led()) {
+    List<RegionHost> led = engine.led();
+    List<RegionHost> large = new ArrayList<>();
+    for (RegionHost region : led) {
       RegionDescriptor now = region.descriptor();
-      if (splitByLeases(region, now.epoch())) {
-        continue;
-      }
-      if (!isTooLarge(region, config.limits())
-          || postponedUntil.containsKey(now.id())
-          || region.counters().equals(Optional.ofNullable(indivisibleAt.get(now.id())))) {
-        continue;
-      }
-      replicasPerStore = replicasPerStore.or(this::replicasPerStore);
-      if (replicasPerStore.isEmpty()) {
-        return;
-      }
-      SplitLimits limits =
-          config.limits().grownFor(replicasPerStore.get() / now.peers().size());
-      if (isTooLarge(region, limits)) {
-        splitBySize(region, now.epoch(), limits);
+      if (!splitByLeases(region, now.epoch())
+          && isTooLarge(region, config.limits())
+          && !postponedUntil.containsKey(now.id())
+          && !region.counters().equals(Optional.ofNullable(indivisibleAt.get(now.id())))) {
+        large.add(region);
       }
     }
+    if (!large.isEmpty()) {
+      // The further replica of a move must not lower its region's limits.
+      int replicas = led.stream()
+          .mapToInt(region -> region.descriptor().peers().size())
+          .min()
+          .orElseThrow();
+      replicasPerStore()
+          .ifPresent(mean -> splitAll(large, config.limits().grownFor(mean / replicas)));
+    }
+  }
+
+  private void splitAll(List<RegionHost> regions, SplitLimits limits) {
+    try {
+      for (RegionHost region : regions) {
+        RegionDescriptor now = region.descriptor();
+        if (isTooLarge(region, limits) && !waitsForMove(region, now)) {
+          due.put(now.id(), now.epoch());
+        }
+      }
+      for (RegionHost region : regions) {
+        RegionDescriptor now = region.descriptor();
+        if (now.epoch().equals(due.get(now.id()))) {
+          splitBySize(region, now.epoch(), limits);
+          due.remove(now.id());
+        }
+      }
+    } finally {
+      due.clear();
+    }
+  }
+
+  /**
+   * Returns whether a learner is receiving the region. A split would make it receive a part again.
+   */
+  private boolean waitsForMove(RegionHost region, RegionDescriptor now) {
+    List<Long> pending = region.health().pending();
+    long bytes = region.counters().map(RegionCounters::bytes).orElse(0L);
+    return (bytes < MOVING_BYTES || bytes / 2 < config.limits().maxBytes())
+        && now.peers().stream()
+            .anyMatch(peer -> peer.role() == PeerRole.LEARNER && pending.contains(peer.replica()));
+  }
+
+  /**
+   * Returns whether the region is about to be split, and has no failed replica whose repair would
+   * be more urgent. Thread-safe.
+   */
+  public boolean goesBeforeMove(RegionHost region) {
+    RegionDescriptor now = region.descriptor();
+    return now.epoch().equals(due.get(now.id())) && region.health().down().isEmpty();
   }
 
   private static boolean isTooLarge(RegionHost region, SplitLimits limits) {

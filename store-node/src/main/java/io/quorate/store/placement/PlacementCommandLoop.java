@@ -146,6 +146,10 @@ public final class PlacementCommandLoop implements AutoCloseable {
             "the membership change is not supported by this version");
     };
     engine.region(new RegionId(order.getRegionId())).ifPresent(region -> {
+      if (kind == MembershipChange.Kind.ADD_LEARNER && splits.goesBeforeMove(region)) {
+        // PD repeats the command as soon as the split is reported.
+        return;
+      }
       Futures.onComplete(
           region.change(Wire.epoch(order.getEpoch()), kind, peer), (changed, failure) -> {
             if (failure != null) {
