@@ -162,6 +162,9 @@ public final class Protocol {
   /** Feature level from which a transaction can commit at a primary key that it has not locked. */
   public static final int LAST_AGENT_COMMITS = 12;
 
+  /** Feature level from which a last agent may write several keys and an append. */
+  public static final int WIDE_LAST_AGENTS = 13;
+
   /** Feature level from which a store gives each client of a gateway a share of its own. */
   public static final int NAMED_FLOWS = 12;
 

@@ -56,6 +56,11 @@ public interface CommitRequests {
     return false;
   }
 
+  /** Returns whether such a commit is known to accept further keys and an append. */
+  default boolean hasWideLastAgents() {
+    return false;
+  }
+
   /** Returns a future that fails unless the cluster has a feature level. */
   default CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
     return CompletableFuture.allOf();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -123,7 +124,7 @@ final class Committer {
         .thenCompose(parts -> parts.size() == 1 && !primary.isAppend()
             ? condition.thenCompose(met ->
                 atOnce(attempt, head(attempt, start, primary, parts), parts.get(0), deadlineNanos))
-            : lastAgent(attempt, writes)
+            : lastAgent(attempt, writes, parts)
                 .map(last -> condition.thenCompose(
                     met -> withLastAgent(attempt, start, last, parts, writes, deadlineNanos)))
                 .orElseGet(() -> inTwoPhases(
@@ -147,41 +148,52 @@ final class Committer {
         && (attempt.contended().containsKey(key) || hotKeys.conflicts(key) > 0);
   }
 
-  /** Returns the blind put or update with the most conflicts, if the attempt need not lock it. */
-  private Optional<KeyWrite> lastAgent(Attempt attempt, List<KeyWrite> writes) {
-    if (attempt.number() > LAST_AGENT_ATTEMPTS
-        || writes.size() > LAST_AGENT_WRITES
-        || primary(writes).isAppend()) {
+  /**
+   * Returns the writes that the attempt need not lock: the hot blind puts and updates of one
+   * region. That is the region of the append, which must assign the revision; without an append, it
+   * is that of the key with the most conflicts.
+   */
+  private Optional<Part> lastAgent(Attempt attempt, List<KeyWrite> writes, List<Part> parts) {
+    if (attempt.number() > LAST_AGENT_ATTEMPTS || writes.size() > LAST_AGENT_WRITES) {
       return Optional.empty();
     }
     List<KeyWrite> hot = writes.stream()
-        .filter(write -> write.blind() && !write.isDeletion() && isHot(attempt, write.key()))
+        .filter(write -> write.blind() && !write.isDeletion() && !write.isAppend())
+        .filter(write -> isHot(attempt, write.key()))
         .toList();
     hot.stream()
         .map(KeyWrite::key)
         .filter(key -> attempt.contended().containsKey(key))
         .forEach(hotKeys::onConflict);
-    return hot.stream().max(Comparator.comparingLong(write -> hotKeys.conflicts(write.key())));
+    Predicate<KeyWrite> joins = write -> requests.hasWideLastAgents() && hot.contains(write);
+    return writes.stream()
+        .filter(KeyWrite::isAppend)
+        .findFirst()
+        .or(() ->
+            hot.stream().max(Comparator.comparingLong(write -> hotKeys.conflicts(write.key()))))
+        .flatMap(deciding -> parts.stream()
+            .filter(part -> part.writes(deciding.key()))
+            .findFirst()
+            .map(part -> part.keeping(joins.or(deciding::equals)).writes()))
+        .filter(unlocked -> unlocked.stream().anyMatch(hot::contains))
+        .map(unlocked -> Part.of(unlocked, List.of()));
   }
 
-  /** Locks all other keys, and then commits by the write of the hot key. */
+  /** Locks all other keys, and then commits by the writes of the hot keys. */
   private CompletableFuture<Done> withLastAgent(
       Attempt attempt,
       long start,
-      KeyWrite last,
+      Part last,
       List<Part> whole,
       List<KeyWrite> writes,
       long deadlineNanos) {
     List<Part> parts = whole.stream()
-        .map(part -> Part.of(
-            part.writes().stream()
-                .filter(write -> !write.key().equals(last.key()))
-                .toList(),
-            part.reads()))
+        .map(part -> part.keeping(write -> !last.writes(write.key())))
         .filter(part -> !part.writes().isEmpty() || !part.reads().isEmpty())
         .collect(Collectors.toCollection(ArrayList::new));
-    Head head = head(attempt, start, last, parts);
-    parts.add(Part.of(List.of(last), List.of()));
+    KeyWrite primary = last.keeping(write -> !write.isAppend()).writes().get(0);
+    Head head = head(attempt, start, primary, parts);
+    parts.add(last);
     return new CommitSession(context, head, deadlineNanos, locked -> CompletableFuture.allOf())
         .run(parts, /* lastAgent= */ true)
         .thenCompose(verdict -> verdict instanceof CommitStep.Unknown unknown

@@ -129,8 +129,8 @@ public final class Coordinator {
   }
 
   /**
-   * @param lastAgent whether the primary key is a part of its own that is never locked. It is
-   *     committed in one phase when all other parts are locked
+   * @param lastAgent whether the part of the primary key is never locked. It is committed in one
+   *     phase when all other parts are locked
    */
   List<CommitStep> begin(List<Part> parts, boolean lastAgent) {
     if (lastNumber > 0 || parts.stream().noneMatch(part -> part.writes(primary))) {
@@ -145,6 +145,9 @@ public final class Coordinator {
       } else {
         prewrite(slot);
       }
+    }
+    if (lastAgent && parts.size() == 1) {
+      requestRevision();
     }
     return taken();
   }
@@ -321,7 +324,7 @@ public final class Coordinator {
       // A refusal need not bind an earlier copy of the request. A rollback at the primary does.
       verdict = refusalOf(event, number);
       if (verdict != null) {
-        steps.add(new CommitStep.RollBack(slot.part));
+        rollBackLastAgent(slot);
       }
     } else if (verdict != null && event instanceof RolledBack back && back.part() == number) {
       abort(verdict);
@@ -344,6 +347,11 @@ public final class Coordinator {
       decide(new Unknown(refused.message()));
       phase = Phase.ENDED;
     }
+  }
+
+  /** Names only the primary key: the others have no locks, and may have left its region. */
+  private void rollBackLastAgent(Slot slot) {
+    steps.add(new CommitStep.RollBack(slot.part.keeping(write -> write.key().equals(primary))));
   }
 
   private static @Nullable Verdict refusalOf(CommitEvent event, int part) {
@@ -454,6 +462,14 @@ public final class Coordinator {
   private void onMoved(Moved moved) {
     Slot slot = slots.get(moved.part());
     if (slot == null || phase == Phase.ENDED || slot.state == PartState.SETTLED) {
+      return;
+    }
+    if (lastAgent && phase == Phase.COMMITTING && slot.part.writes(primary)) {
+      // Without locks, the keys of a last agent are atomic only in one log entry.
+      if (verdict == null) {
+        verdict = new Conflict("the region of the hot keys was split", List.of());
+      }
+      rollBackLastAgent(slot);
       return;
     }
     boolean wasHeld = phase == Phase.REQUESTING_REVISION || phase == Phase.COMMITTING;

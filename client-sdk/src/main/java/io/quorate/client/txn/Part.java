@@ -5,6 +5,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The part of a transaction in one region, by the routes at the time of its creation.
@@ -30,6 +31,11 @@ public record Part(int number, List<KeyWrite> writes, List<KeyRange> reads) {
 
   Part numbered(int as) {
     return new Part(as, writes, reads);
+  }
+
+  /** Returns this part with some of its writes. */
+  Part keeping(Predicate<KeyWrite> kept) {
+    return new Part(number, writes.stream().filter(kept).toList(), reads);
   }
 
   /** Returns whether this part writes the key. */

@@ -91,6 +91,11 @@ public final class RegionTxnCalls implements CommitRequests {
   }
 
   @Override
+  public boolean hasWideLastAgents() {
+    return regions.features().has(Protocol.WIDE_LAST_AGENTS);
+  }
+
+  @Override
   public CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
     return regions.features().await(level, deadlineNanos);
   }
@@ -230,11 +235,7 @@ public final class RegionTxnCalls implements CommitRequests {
   }
 
   private CompletableFuture<CommitEvent> commitLastAgent(Head head, Part part, long deadlineNanos) {
-    PrewriteRequest body = TxnMessages.prewrite(head, part, /* keptLeases= */ true)
-        .setAtOnce(true)
-        .setLastAgent(true)
-        .addAllSpans(head.spans().stream().map(Wire::range).toList())
-        .build();
+    PrewriteRequest body = TxnMessages.lastAgent(head, part);
     return prewrite(part, body, /* writes= */ true, deadlineNanos)
         .exceptionallyCompose(
             failure -> CallResults.unwrap(failure) instanceof UnavailableException notDone

@@ -41,6 +41,22 @@ final class TxnMessages {
     return body;
   }
 
+  /** The placeholder of an append is not written. It only selects the region. */
+  static PrewriteRequest lastAgent(Head head, Part part) {
+    PrewriteRequest.Builder body =
+        prewrite(head, part.keeping(write -> !write.isAppend()), /* keptLeases= */ true);
+    for (KeyWrite write : part.writes()) {
+      if (write.evaluated() instanceof TxnOp.Append append) {
+        body.setAppend(Messages.append(append)).setAppendSub(write.sub());
+        body.getAppendBuilder().setFrom(write.key().toByteString());
+      }
+    }
+    return body.setAtOnce(true)
+        .setLastAgent(true)
+        .addAllSpans(head.spans().stream().map(Wire::range).toList())
+        .build();
+  }
+
   private static TxnMutation mutation(KeyWrite write, boolean keepLease) {
     TxnMutation.Builder mutation = TxnMutation.newBuilder()
         .setKey(write.key().toByteString())

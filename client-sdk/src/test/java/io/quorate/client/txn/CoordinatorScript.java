@@ -116,6 +116,18 @@ class CoordinatorScript {
   }
 
   @Test
+  void lastAgentThatASplitHasDividedIsRolledBack() {
+    Part both = new Part(1, List.of(FIRST.writes().get(0), SECOND.writes().get(0)), List.of());
+    assertThat(coordinator.begin(List.of(both), /* lastAgent= */ true))
+        .containsExactly(new CommitPrimary(both, 0));
+    assertThat(coordinator.on(new CommitEvent.Moved(1, List.of(FIRST, SECOND))))
+        .containsExactly(new RollBack(FIRST));
+    assertThat(coordinator.on(new RolledBack(1)))
+        .containsExactly(
+            new Decide(new Conflict("the region of the hot keys was split", List.of())));
+  }
+
+  @Test
   void silentLastAgentIsNeitherRepeatedNorRolledBack() {
     beginLastAgentCommit();
     assertThat(coordinator.on(new Silent(1, "lost")))

@@ -5,6 +5,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.TxnOp;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.client.txn.CommitEvent;
@@ -21,6 +22,7 @@ import io.quorate.client.txn.PrimaryState;
 import io.quorate.client.txn.Selecting;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -275,6 +277,11 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return true;
   }
 
+  @Override
+  public boolean hasWideLastAgents() {
+    return true;
+  }
+
   private static PrewriteRequest.Builder prewrite(Head head, Part part) {
     PrewriteRequest.Builder body = PrewriteRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
@@ -301,6 +308,13 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
       Head head, Part part, long revision, long deadlineNanos) {
     if (revision == 0) {
       PrewriteRequest.Builder last = prewrite(head, part).setAtOnce(true).setLastAgent(true);
+      for (KeyWrite write : part.writes()) {
+        if (write.evaluated() instanceof TxnOp.Append append) {
+          last.removeMutations(part.writes().indexOf(write));
+          last.setAppend(Messages.append(append)).setAppendSub(write.sub());
+          last.getAppendBuilder().setFrom(write.key().toByteString());
+        }
+      }
       head.spans().forEach(span -> last.addSpans(Wire.range(span)));
       return event(
           part,
@@ -313,6 +327,11 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         .setPrimary(head.id().primary().toByteString())
         .setCommitRevision(revision)
         .addRanges(Wire.range(part.span()));
+    for (KeyWrite write : part.writes()) {
+      if (write.evaluated() instanceof TxnOp.Append append) {
+        body.setAppend(Messages.append(append)).setAppendSub(write.sub());
+      }
+    }
     return event(
         part,
         revision,

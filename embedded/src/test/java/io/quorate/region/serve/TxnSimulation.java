@@ -99,6 +99,24 @@ class TxnSimulation {
     assertThat(run.lastAgents).isGreaterThan(6);
   }
 
+  /** The same with a second common key and a log, which splits separate from the first key. */
+  @Seeds(20)
+  void transactionsThatWriteTwoCommonKeysAndALog(long seed) {
+    Run run = new Run(seed, 4, 6, seed % 2 == 0, true);
+    run.common = true;
+    run.logs = true;
+    run.play();
+  }
+
+  @Test
+  void lastAgentsCarryAllHotWritesOfTheirRegion() {
+    Run run = new Run(1, 6, 6, false, false);
+    run.common = true;
+    run.logs = true;
+    run.play();
+    assertThat(run.widestLastAgent).isEqualTo(3);
+  }
+
   /**
    * Regression: the right region of an aborted merge stayed frozen forever. It received the result
    * only after the left region had been merged into a third one.
@@ -112,6 +130,8 @@ class TxnSimulation {
   private static final class Run {
     private static final List<String> KEYS = List.of("b", "c", "y", "z");
     private static final String COMMON = "x";
+    private static final String SECOND_COMMON = "y5";
+    private static final String LOG = "y6/";
 
     private final SimScheduler scheduler;
     private final SimOracle oracle;
@@ -130,7 +150,11 @@ class TxnSimulation {
     /** Whether each transaction also puts its first appended value under a common key. */
     private boolean common;
 
+    /** Whether it also puts that value under a second common key, and appends it to a log. */
+    private boolean logs;
+
     private int lastAgents;
+    private int widestLastAgent;
 
     Run(long seed, int clients, int each, boolean bad, boolean changesRegions) {
       this.clients = clients;
@@ -279,6 +303,11 @@ class TxnSimulation {
             .as("each transaction wrote the common key once, at the revision of its other keys")
             .isEqualTo(firstAppends(reader));
       }
+      if (logs) {
+        assertThat(versions(reader, COMMON))
+            .isEqualTo(versions(reader, SECOND_COMMON))
+            .isEqualTo(logEntries(reader));
+      }
       assertThat(history.stream().filter(txn -> txn.outcome() == Outcome.COMMITTED))
           .as("%s", history)
           .hasSizeGreaterThanOrEqualTo(bad ? 1 : 2);
@@ -302,6 +331,15 @@ class TxnSimulation {
       all.forEach((value, revision) -> first.merge(revision, value, Math::min));
       all.keySet().retainAll(first.values());
       return all;
+    }
+
+    /** Returns the revision of each entry of the log, by its value. */
+    private Map<Long, Long> logEntries(Client reader) {
+      CompletableFuture<RangeResult> read = reader.calls.range(
+          KeyRange.prefix(key(LOG)), RangeOptions.DEFAULT, false, SimTxnCalls.never());
+      assertThat(scheduler.runUntil(read::isDone, 30 * SECOND)).isTrue();
+      return read.join().kvs().stream()
+          .collect(Collectors.toMap(kv -> values(Optional.of(kv)).get(0), KeyValue::modRevision));
     }
 
     /** Returns the revision of each version of a key, by its last value. */
@@ -337,8 +375,11 @@ class TxnSimulation {
         calls = new SimTxnCalls(wire, oracle.port(1), number);
         transactions = new TransactionClient(
             calls, calls.resolver(), TransactionLimits.defaults(), Duration.ofSeconds(10), step -> {
-              lastAgents +=
-                  step instanceof CommitStep.CommitPrimary commit && commit.revision() == 0 ? 1 : 0;
+              if (step instanceof CommitStep.CommitPrimary commit && commit.revision() == 0) {
+                lastAgents++;
+                widestLastAgent =
+                    Math.max(widestLastAgent, commit.part().writes().size());
+              }
               return true;
             });
         if (crashing && scheduler.chance(0.5)) {
@@ -413,6 +454,10 @@ class TxnSimulation {
         for (Step step : steps) {
           if (common && step instanceof Append append) {
             tx.put(key(COMMON), text(List.of(append.value())));
+            if (logs) {
+              tx.append(key(LOG), text(List.of(append.value())));
+              tx.put(key(SECOND_COMMON), text(List.of(append.value())));
+            }
             return;
           }
         }

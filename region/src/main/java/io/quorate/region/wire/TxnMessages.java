@@ -33,6 +33,7 @@ import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.command.txn.ResolveLocks;
+import io.quorate.region.command.txn.TxnAppend;
 import io.quorate.region.order.Footprint;
 import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockHolder;
@@ -124,6 +125,9 @@ public final class TxnMessages {
             "a deleted range must be alone in its prewrite, not empty, and without the primary key");
       }
     }
+    if (request.hasAppend() && !(request.getAtOnce() && request.getLastAgent())) {
+      throw malformed("only the prewrite of a last agent may have an append");
+    }
     if (request.getAtOnce()) {
       OnePhaseCommit commit = new OnePhaseCommit(txn, start, what);
       return new Parsed.Write(request.getLastAgent() ? lastAgent(request, commit) : commit);
@@ -144,12 +148,21 @@ public final class TxnMessages {
 
   /** A deletion is refused, since it may leave no version by which a retry is recognized. */
   private static LastAgentCommit lastAgent(PrewriteRequest request, OnePhaseCommit commit) {
-    if (!commit.routes().equals(List.of(Bytes.of(request.getPrimary())))
-        || !commit.addsData()
-        || request.getReadsCount() > 0) {
-      throw malformed("a last-agent commit may only put or update the primary key");
+    List<ReadWriteSet.Write> writes = commit.what().writes();
+    if (request.getReadsCount() > 0
+        || !writes.get(0).key().equals(Bytes.of(request.getPrimary()))
+        || writes.stream().anyMatch(write -> write.intent().delete())) {
+      throw malformed("a last-agent commit may only put or update keys, the primary key first");
     }
-    return new LastAgentCommit(commit, spans(request));
+    if (!request.hasAppend()) {
+      return new LastAgentCommit(commit, spans(request), Optional.empty());
+    }
+    Append append = append(request.getAppend(), key(Bytes.of(request.getAppend().getFrom())));
+    require(Validation.check(append));
+    return new LastAgentCommit(
+        commit,
+        spans(request),
+        Optional.of(new TxnAppend(append, Math.max(0, request.getAppendSub()))));
   }
 
   private static List<KeyRange> spans(PrewriteRequest request) {

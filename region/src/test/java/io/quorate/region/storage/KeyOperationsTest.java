@@ -21,8 +21,11 @@ import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteTxnRecords;
+import io.quorate.region.command.txn.LastAgentCommit;
+import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
+import io.quorate.region.command.txn.TxnAppend;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.transaction.LockHolder;
@@ -211,5 +214,29 @@ final class KeyOperationsTest {
     assertThat(region.locks().isEmpty()).isTrue();
     assertThat(code(apply(50, commit))).isEqualTo(RefusalCode.ROLLED_BACK);
     assertThat(region.newest(SequentialKeys.of(LOG, 50)).isLive()).isFalse();
+  }
+
+  private static LastAgentCommit countAndAppend() {
+    ReadWriteSet count = prewrite(4, KEY, false, Optional.of(add(1).change())).what();
+    return new LastAgentCommit(
+        new OnePhaseCommit(TXN, 4, count),
+        List.of(),
+        Optional.of(new TxnAppend(new Append(LOG, SequentialKeys.of(LOG, 4), KEY, 0), 1)));
+  }
+
+  @Test
+  void aRepeatedLastAgentCountsAndAppendsOnce() {
+    Outcome first = apply(50, new IdempotencyKey(9, 1, 4, false), countAndAppend());
+    apply(0, new DeleteTxnRecords(List.of(new DeleteTxnRecords.Decided(TXN, KEY))));
+    assertThat(apply(60, new IdempotencyKey(9, 1, 4, true), countAndAppend())).isEqualTo(first);
+    assertThat(region.newest(KEY).value()).isEqualTo(Bytes.utf8("1"));
+    assertThat(region.newest(SequentialKeys.of(LOG, 50)).isLive()).isTrue();
+    assertThat(region.newest(SequentialKeys.of(LOG, 60)).isLive()).isFalse();
+  }
+
+  @Test
+  void aLastAgentWritesNothingIfTheSequenceHasLeftTheRegion() {
+    assertThat(code(apply(200, countAndAppend()))).isEqualTo(RefusalCode.ROLLED_BACK);
+    assertThat(region.newest(KEY).isLive()).isFalse();
   }
 }

@@ -28,6 +28,7 @@ import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.command.txn.ResolveLocks;
+import io.quorate.region.command.txn.TxnAppend;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -234,8 +236,15 @@ final class RandomLog {
     ReadWriteSet what = new ReadWriteSet(
         writes, random.nextInt(4) == 0 ? List.of(KeyRange.single(plain.key())) : List.of());
     if (!writes.get(0).intent().delete() && random.nextInt(6) == 0) {
+      List<ReadWriteSet.Write> puts =
+          writes.stream().filter(write -> !write.intent().delete()).toList();
+      Bytes log = writes.get(0).key();
+      TxnAppend append =
+          new TxnAppend(new Append(log, SequentialKeys.of(log, start), log, 0), writes.size());
       return new LastAgentCommit(
-          new OnePhaseCommit(txn, start, new ReadWriteSet(writes.subList(0, 1), List.of())), ALL);
+          new OnePhaseCommit(txn, start, new ReadWriteSet(puts, List.of())),
+          ALL,
+          writes.get(0).intent().blind() ? Optional.of(append) : Optional.empty());
     }
     return random.nextInt(3) == 0
         ? new OnePhaseCommit(txn, start, what)

@@ -56,6 +56,7 @@ import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.command.txn.ResolveLocks;
+import io.quorate.region.command.txn.TxnAppend;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.KeyRanges;
 import io.quorate.region.lease.LeaseRecord;
@@ -340,7 +341,9 @@ final class RegionSamples {
   private void transactionCommands() {
     command("prewrite", new Prewrite(HOLDER, WRITES, SPANS));
     command("one-phase-commit", new OnePhaseCommit(TXN, 1, WRITES));
-    command("last-agent-commit", new LastAgentCommit(new OnePhaseCommit(TXN, 1, WRITES), SPANS));
+    command(
+        "last-agent-commit",
+        new LastAgentCommit(new OnePhaseCommit(TXN, 1, WRITES), SPANS, Optional.empty()));
     command("commit", new PrimaryTxnCommand.Commit(TXN, KEY, 1, SPANS));
     command("roll-back", new PrimaryTxnCommand.RollBack(TXN, 1, KEY, SPANS));
     command("abandon", new PrimaryTxnCommand.Abandon(TXN, 1, KEY));
@@ -501,6 +504,10 @@ final class RegionSamples {
     command(
         "commit-with-append",
         new CommitWithAppend(new PrimaryTxnCommand.Commit(TXN, KEY, 0, SPANS), append, 2));
+    command(
+        "last-agent-with-append",
+        new LastAgentCommit(
+            new OnePhaseCommit(TXN, 1, WRITES), SPANS, Optional.of(new TxnAppend(append, 2))));
     command("restore-with-ttl", new Restore(List.of(new KeyVersion(KEY, expiring)), true));
     command(
         "prewrite-with-flags",

@@ -5,6 +5,7 @@ import io.quorate.auth.TxnSecret;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
+import io.quorate.proto.AppendRequest;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.CommitRequest;
 import io.quorate.proto.ForgetTxnRequest;
@@ -52,7 +53,12 @@ final class TxnStepRules {
     return own(request.getTxnId())
         .or(() -> UserRights.all(request.getMutationsList(), this::mutation))
         .or(() -> UserRights.all(request.getReadsList(), read -> rights.read(Wire.range(read))))
-        .or(() -> write(request.getPrimary()));
+        .or(() -> write(request.getPrimary()))
+        .or(() -> request.hasAppend() ? append(request.getAppend()) : Optional.empty());
+  }
+
+  private Optional<String> append(AppendRequest request) {
+    return rights.write(RequestRules.keys(request), /* reads= */ false);
   }
 
   private Optional<String> mutation(TxnMutation mutation) {
@@ -66,9 +72,7 @@ final class TxnStepRules {
 
   Optional<String> commit(CommitRequest request) {
     return own(request.getTxnId())
-        .or(() -> request.hasAppend()
-            ? rights.write(RequestRules.keys(request.getAppend()), /* reads= */ false)
-            : Optional.empty());
+        .or(() -> request.hasAppend() ? append(request.getAppend()) : Optional.empty());
   }
 
   /** A rollback leaves a record at its key. */

@@ -96,6 +96,7 @@ class RequestRulesTest {
         "prewrite {txn_id: ID primary: 'a' mutations {key: 'a1' delete_range {end: 'c'}}} | write",
         "prewrite {txn_id: ID primary: 'a' mutations {key: 'w' update {add: 1}}} | read",
         "prewrite {txn_id: ID primary: 'a' reads {start: 'w' end: 'x'}} | read",
+        "prewrite {txn_id: ID primary: 'a' append {prefix: 'r' from: 'a'}} | write",
         "commit {txn_id: ID primary: 'a' append {prefix: 'r'}} | write",
         "rollback {txn_id: ID key: 'z'} | read or write",
         "check_txn {txn_id: ID primary: 'r'} | write",

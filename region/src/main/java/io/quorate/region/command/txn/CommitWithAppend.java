@@ -6,19 +6,14 @@ import io.quorate.model.Protocol;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
-import io.quorate.region.command.LockConflicts;
-import io.quorate.region.command.Mutation;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.TransactionCommand;
-import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.transaction.Ranges;
 import io.quorate.region.transaction.WriteLock;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -82,11 +77,8 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
       // The transaction was decided before.
       return committed;
     }
-    Bytes key = append.key(revision);
-    if (!view.descriptor().range().contains(key)
-        || !append.candidates().contains(key)
-        || view.locks().write(key) != null
-        || LockConflicts.isLocked(view.locks(), key, commit.txn())) {
+    TxnAppend entry = new TxnAppend(append, sub);
+    if (entry.isBlocked(view, commit.txn(), revision)) {
       // A refusal alone would let the coordinator roll back while a copy of this request can still
       // commit.
       ApplyResult rolledBack = new PrimaryTxnCommand.RollBack(
@@ -94,20 +86,13 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
           .apply(view, applyPosition);
       return ApplyResult.ofLocks(rolledBack.locks(), new Outcome.Refused(Refusal.ROLLED_BACK));
     }
-    Version newest = view.head(key);
+    Version newest = view.head(append.key(revision));
     if (revision < primary.minCommit() || revision <= newest.modRevision()) {
       return new ApplyResult(
           List.of(),
           new Outcome.RevisionTooLow(Math.max(primary.minCommit() - 1, newest.modRevision())));
     }
-    Version version =
-        Version.over(newest, revision, sub, 0, append.value()).withTtl(append.ttlMillis());
-    List<Mutation> mutations = new ArrayList<>(committed.mutations());
-    mutations.add(new Mutation(key, version));
-    mutations.sort(Comparator.comparingInt(mutation -> mutation.version().sub()));
-    List<LeaseChange> leases = new ArrayList<>(committed.leases());
-    LeaseChange.addMoves(key, newest, version, leases);
-    return new ApplyResult(mutations, leases, committed.locks(), committed.outcome());
+    return entry.addTo(committed, newest, revision);
   }
 
   /** The commit must pass, although it adds one key: it releases the locks of the transaction. */

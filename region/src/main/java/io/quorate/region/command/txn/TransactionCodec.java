@@ -9,6 +9,7 @@ import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Encodes commands of transactions over several regions in log entries. The numbers of the kinds
@@ -26,6 +27,7 @@ public final class TransactionCodec {
   static final int COMMIT_WITH_APPEND = 48;
   static final int DELETE_LOCKED_KEYS = 49;
   static final int LAST_AGENT_COMMIT = 50;
+  static final int LAST_AGENT_WITH_APPEND = 51;
 
   /** The log contains positions in this list, so its order must never change. */
   static final List<ResolveLocks.Fate> DECISIONS =
@@ -35,7 +37,7 @@ public final class TransactionCodec {
 
   /** Returns whether this codec decodes the kind. */
   public static boolean knows(int kind) {
-    return kind >= PREWRITE && kind <= LAST_AGENT_COMMIT;
+    return kind >= PREWRITE && kind <= LAST_AGENT_WITH_APPEND;
   }
 
   /** Decodes the fields after the kind. */
@@ -45,10 +47,13 @@ public final class TransactionCodec {
         new Prewrite(LockCodec.readHolder(in), ReadWriteSet.read(in), Ranges.read(in));
       case WRITE_AT_ONCE ->
         new OnePhaseCommit(TxnId.read(in), in.takeVarint(), ReadWriteSet.read(in));
-      case LAST_AGENT_COMMIT ->
+      case LAST_AGENT_COMMIT, LAST_AGENT_WITH_APPEND ->
         new LastAgentCommit(
             new OnePhaseCommit(TxnId.read(in), in.takeVarint(), ReadWriteSet.read(in)),
-            Ranges.read(in));
+            Ranges.read(in),
+            kind == LAST_AGENT_COMMIT
+                ? Optional.empty()
+                : Optional.of(new TxnAppend(Append.read(in), (int) in.takeVarint())));
       case COMMIT ->
         new PrimaryTxnCommand.Commit(
             TxnId.read(in), in.takeBytes(), in.takeVarint(), Ranges.read(in));

@@ -294,7 +294,7 @@ public final class LockWaitLoop {
   }
 
   /**
-   * Returns a refusal if another transaction has reserved the key, and ends the turn of this one.
+   * Returns a refusal if another transaction has reserved a key, and ends the turns of this one.
    * Like a plain write it ignores the turns of others, or the queue of a hot key would never end.
    */
   public Optional<Refusal> check(LastAgentCommit last) {
@@ -302,9 +302,10 @@ public final class LockWaitLoop {
     if (awaited) {
       context.post(() -> leave(last.routes(), txn));
     }
-    return reserved && reservations.isTaken(KeyRange.single(last.primary()), txn)
-        ? Optional.of(Refusal.turn(last.primary()))
-        : Optional.empty();
+    return last.routes().stream()
+        .filter(key -> reserved && reservations.isTaken(KeyRange.single(key), txn))
+        .findFirst()
+        .map(Refusal::turn);
   }
 
   /**
