@@ -17,6 +17,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,40 +52,34 @@ public final class Held implements AutoCloseable {
     this.retry = new WatchRetry(client, KeyRange.single(key));
   }
 
-  /** Creates the ownership of a key that was created for it. */
-  static Held created(KvClient client, Session session, Bytes key, long revision) {
-    return created(client, session, key, revision, () -> {});
-  }
-
-  /** Same, with an action that follows each successful release. */
+  /**
+   * Creates the ownership of a key that was created for it.
+   *
+   * @param onDeleted follows each successful release
+   */
   static Held created(
       KvClient client, Session session, Bytes key, long revision, Runnable onDeleted) {
-    return new Held(
-            client,
-            session,
-            key,
-            revision,
-            Compare.createRevision(key, Relation.EQUAL, revision),
-            onDeleted)
-        .begin();
+    Compare guard = Compare.createRevision(key, Relation.EQUAL, revision);
+    return new Held(client, session, key, revision, guard, onDeleted).begin(Runnable::run);
+  }
+
+  /** Same, for the claim of an item. Its watch starts after a pause, so short work needs none. */
+  static Held claimed(KvClient client, Session session, Bytes key, long revision) {
+    Compare guard = Compare.createRevision(key, Relation.EQUAL, revision);
+    return new Held(client, session, key, revision, guard, () -> {})
+        .begin(IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS));
   }
 
   /** Creates the ownership of a key that may have existed under another lease. */
   static Held taken(KvClient client, Session session, Bytes key, long revision) {
-    return new Held(
-            client,
-            session,
-            key,
-            revision,
-            Compare.lease(key, Relation.EQUAL, session.id()),
-            () -> {})
-        .begin();
+    Compare guard = Compare.lease(key, Relation.EQUAL, session.id());
+    return new Held(client, session, key, revision, guard, () -> {}).begin(Runnable::run);
   }
 
-  private Held begin() {
+  private Held begin(Executor watchStarter) {
     Session.Reliance registration = session.relied(why -> lose(Loss.of(why)));
     Futures.ignore(lost.thenRun(registration::close));
-    watchKey(token);
+    watchStarter.execute(() -> watchKey(token));
     return this;
   }
 
@@ -159,6 +154,9 @@ public final class Held implements AutoCloseable {
   }
 
   private void watchKey(long seen) {
+    if (lost.isDone()) {
+      return;
+    }
     Watch opened = client.watch(
         KeyRange.single(key), WatchOptions.DEFAULT.from(seen + 1), new WatchListener() {
           @Override
@@ -204,7 +202,7 @@ public final class Held implements AutoCloseable {
         return;
       }
       Optional<KeyValue> kv = found.kvs().stream().findFirst();
-      if (kv.isPresent() && isOurs(kv.get())) {
+      if (kv.isPresent() && isOurs(kv.get()) && kv.get().createRevision() <= token) {
         watchKey(found.revision());
       } else {
         lose(Loss.KEY_GONE);

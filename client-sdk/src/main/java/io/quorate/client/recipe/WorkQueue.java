@@ -96,7 +96,7 @@ public final class WorkQueue {
     QueueDispatcher.submit(prefix, new QueueDispatcher.Worker(client, session, taken, claimed -> {
       Bytes claim = ItemClaim.keyOf(claimed.item().key());
       T item = wrap.apply(
-          new Item(claimed.item(), Held.created(client, session, claim, claimed.revision())));
+          new Item(claimed.item(), Held.claimed(client, session, claim, claimed.revision())));
       if (!taken.complete(item)) {
         giveBack.accept(item);
       }
