@@ -1,7 +1,7 @@
 package io.quorate.bench.ycsb;
 
 import io.quorate.concurrent.Futures;
-import io.quorate.concurrent.KeyedTurns;
+import io.quorate.concurrent.KeyedQueues;
 import io.quorate.model.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,7 +27,7 @@ final class Records {
   private final boolean updatesAllFields;
 
   /** The threads or operations in flight of the run limit these queues. */
-  private final KeyedTurns<Bytes> turns = new KeyedTurns<>();
+  private final KeyedQueues<Bytes> queues = new KeyedQueues<>();
 
   Records(AsyncStore store, Properties workload) {
     this.store = store;
@@ -100,13 +100,13 @@ final class Records {
       return RecordCodec.encode(record);
     };
     byte[] stored = key(table, key);
-    KeyedTurns<Bytes>.Turn turn = turns.enter(Bytes.wrap(stored));
-    CompletableFuture<Boolean> updated = turn.started().thenCompose(now -> {
+    KeyedQueues<Bytes>.Ticket ticket = queues.enter(Bytes.wrap(stored));
+    CompletableFuture<Boolean> updated = ticket.started().thenCompose(now -> {
       CompletableFuture<Boolean> done = new CompletableFuture<>();
       modify(stored, change, UPDATE_ATTEMPTS, done);
       return done;
     });
-    Futures.onComplete(updated, (written, failure) -> turn.end());
+    Futures.onComplete(updated, (written, failure) -> ticket.end());
     return updated;
   }
 

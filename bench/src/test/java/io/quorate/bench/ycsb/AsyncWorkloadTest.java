@@ -91,7 +91,7 @@ class AsyncWorkloadTest {
   }
 
   @Test
-  void updatesOfOneRecordTakeTurns() {
+  void updatesOfOneRecordRunInOrder() {
     Records records = new Records(store, new Properties());
     store.values.put("t/k", RecordCodec.encode(Map.of("a", new byte[0])));
     for (byte i = 0; i < 100; i++) {

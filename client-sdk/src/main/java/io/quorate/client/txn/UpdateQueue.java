@@ -4,7 +4,7 @@ import io.quorate.api.Internal;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.UnavailableException;
 import io.quorate.concurrent.Futures;
-import io.quorate.concurrent.KeyedTurns;
+import io.quorate.concurrent.KeyedQueues;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,7 @@ public final class UpdateQueue {
   /** A function may never return, or wait for a later update of its key. */
   private static final long FUNCTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final KeyedTurns<Bytes> turns = new KeyedTurns<>();
+  private final KeyedQueues<Bytes> queues = new KeyedQueues<>();
   private final Semaphore capacity = new Semaphore(UPDATES_MAX);
   private final Duration timeout;
   private final LongFunction<CompletableFuture<Void>> pause;
@@ -65,19 +65,21 @@ public final class UpdateQueue {
 
   /** Takes the last place at a key. */
   public Place enter(Bytes key) {
-    KeyedTurns<Bytes>.Turn turn = turns.enter(key);
+    KeyedQueues<Bytes>.Ticket ticket = queues.enter(key);
     return new Place() {
       @Override
       public <T> CompletableFuture<T> send(
           Function<RequestOptions, CompletableFuture<T>> transaction) {
         if (!capacity.tryAcquire()) {
-          turn.end();
+          ticket.end();
           return CompletableFuture.failedFuture(busy(UPDATES_MAX + " updates are in progress"));
         }
-        return await(turn.started(), key).thenCompose(transaction).whenComplete((done, failure) -> {
-          capacity.release();
-          turn.end();
-        });
+        return await(ticket.started(), key)
+            .thenCompose(transaction)
+            .whenComplete((done, failure) -> {
+              capacity.release();
+              ticket.end();
+            });
       }
 
       @Override
@@ -85,7 +87,7 @@ public final class UpdateQueue {
         CompletableFuture<Void> timer = pause.apply(FUNCTION_NANOS);
         Futures.onComplete(timer, (over, cancelled) -> {
           if (cancelled == null) {
-            callbacks.execute(turn::end);
+            callbacks.execute(ticket::end);
           }
         });
         try {

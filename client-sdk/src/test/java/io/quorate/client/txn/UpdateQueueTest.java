@@ -77,7 +77,7 @@ class UpdateQueueTest {
   }
 
   @Test
-  void onlyASlowFunctionLosesItsTurn() {
+  void onlyASlowFunctionLosesItsPlace() {
     UpdateQueue.Place place = holdKey();
     CompletableFuture<Boolean> next = update(KEY, 1);
     place.compute(() -> true);

@@ -12,38 +12,38 @@ import org.jspecify.annotations.Nullable;
  * Lets the users of each key run one at a time, in the order of their arrival. The caller limits
  * their number and their wait. Thread-safe, never blocks.
  */
-public final class KeyedTurns<K> {
+public final class KeyedQueues<K> {
   @GuardedBy("this")
   private final Map<K, KeyQueue> queues = new HashMap<>();
 
   private final class KeyQueue {
-    final Set<Turn> turns = new LinkedHashSet<>();
+    final Set<Ticket> tickets = new LinkedHashSet<>();
 
-    /** Whether a thread starts turns. So turns that end immediately cause no recursion. */
+    /** Whether a thread starts tickets. So tickets that end immediately cause no recursion. */
     boolean starting;
   }
 
   /** A place in the queue of a key. */
-  public final class Turn {
+  public final class Ticket {
     private final K key;
     private final KeyQueue queue;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-    private Turn(K key, KeyQueue queue) {
+    private Ticket(K key, KeyQueue queue) {
       this.key = key;
       this.queue = queue;
     }
 
-    /** Returns a future that completes when all earlier turns of the key have ended. */
+    /** Returns a future that completes when all earlier tickets of the key have ended. */
     public CompletableFuture<Void> started() {
       return started.copy();
     }
 
-    /** Ends the turn, or the wait for it. Idempotent. */
+    /** Leaves the queue, before or after the start. Idempotent. */
     public void end() {
-      synchronized (KeyedTurns.this) {
-        queue.turns.remove(this);
-        if (queue.turns.isEmpty()) {
+      synchronized (KeyedQueues.this) {
+        queue.tickets.remove(this);
+        if (queue.tickets.isEmpty()) {
           queues.remove(key, queue);
         }
         if (queue.starting) {
@@ -51,25 +51,25 @@ public final class KeyedTurns<K> {
         }
         queue.starting = true;
       }
-      for (Turn next = nextToStart(queue); next != null; next = nextToStart(queue)) {
+      for (Ticket next = nextToStart(queue); next != null; next = nextToStart(queue)) {
         next.started.complete(null);
       }
     }
   }
 
-  /** Takes the last place in the queue of a key. The caller must end the turn. */
-  public synchronized Turn enter(K key) {
+  /** Takes the last place in the queue of a key. The caller must end the ticket. */
+  public synchronized Ticket enter(K key) {
     KeyQueue queue = queues.computeIfAbsent(key, absent -> new KeyQueue());
-    Turn turn = new Turn(key, queue);
-    if (queue.turns.isEmpty()) {
-      turn.started.complete(null);
+    Ticket ticket = new Ticket(key, queue);
+    if (queue.tickets.isEmpty()) {
+      ticket.started.complete(null);
     }
-    queue.turns.add(turn);
-    return turn;
+    queue.tickets.add(ticket);
+    return ticket;
   }
 
-  private synchronized @Nullable Turn nextToStart(KeyQueue queue) {
-    Turn first = queue.turns.isEmpty() ? null : queue.turns.iterator().next();
+  private synchronized @Nullable Ticket nextToStart(KeyQueue queue) {
+    Ticket first = queue.tickets.isEmpty() ? null : queue.tickets.iterator().next();
     queue.starting = first != null && !first.started.isDone();
     return queue.starting ? first : null;
   }
