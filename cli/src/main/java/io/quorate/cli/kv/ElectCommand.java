@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -109,8 +110,17 @@ public final class ElectCommand implements Callable<Integer> {
 
   private int follow(Election election) {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
+    Consumer<Optional<KeyValue>> printer = leader -> {
+      try {
+        print(leader);
+      } catch (RuntimeException e) {
+        // An observer outlives the exceptions of its listener, but a closed output ends the
+        // command.
+        ended.completeExceptionally(e);
+      }
+    };
     CachedPrefix observed =
-        election.observe(this::print, ended::completeExceptionally).join();
+        election.observe(printer, ended::completeExceptionally).join();
     try {
       return ended.join();
     } finally {
