@@ -4,7 +4,9 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.cli.option.StandardOutput;
 import io.quorate.cli.text.MovesText;
+import io.quorate.cli.text.Units;
 import io.quorate.client.placement.HealthQuery;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.placement.PlacementClient;
@@ -133,7 +135,7 @@ public final class StatusCommand implements Callable<Integer> {
                   ? ", leads in term " + members.getTerm()
                   : "")
               + (state.unavailablePds().contains(pd.getMemberId()) ? ", unavailable" : "")
-              + disk(pd, state.disks())));
+              + disk(pd, state.disks(), StandardOutput.isTerminal(out))));
       if (!state.bootstrapped()) {
         out.println("waiting   for stores: " + members.getJoinedStores() + " of "
             + members.getBootstrapStores() + " joined");
@@ -214,11 +216,13 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static String disk(PlacementMember pd, List<MemberDisk> disks) {
+  private static String disk(PlacementMember pd, List<MemberDisk> disks, boolean terminal) {
     return disks.stream()
         .filter(disk -> disk.getMemberId() == pd.getMemberId())
         .findFirst()
-        .map(disk -> ", " + (disk.getAvailable() >> 20) + " MiB free"
+        .map(disk -> ", "
+            + (terminal ? Units.size(disk.getAvailable()) : (disk.getAvailable() >> 20) + " MiB")
+            + " free"
             + (disk.getFull() ? ", out of disk space" : "")
             + (disk.getStalled() ? ", disk stalled" : "")
             + (disk.getJoining() ? ", does not vote before it has caught up" : ""))

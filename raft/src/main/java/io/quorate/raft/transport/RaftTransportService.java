@@ -82,7 +82,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     Optional<String> mismatch = Handshake.mismatch(
         RaftFrame.newBuilder().setEnvelope(request.getEnvelope()).build(), self, 0, others);
     if (mismatch.isPresent() || closed) {
-      out.refuse(mismatch.orElse("store is stopping"));
+      out.refuse(mismatch.orElse(others.kind() + " is stopping"));
     } else {
       Optional.ofNullable(downloads.put(receiver, out)).ifPresent(SnapshotResponse::replace);
       inbound.snapshot(request, out);
@@ -91,7 +91,9 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
 
   void close() {
     closed = true;
-    streams.values().forEach(stream -> stream.refuse(Status.UNAVAILABLE, "store is stopping"));
+    streams
+        .values()
+        .forEach(stream -> stream.refuse(Status.UNAVAILABLE, others.kind() + " is stopping"));
   }
 
   /** An incoming stream from another store. */
@@ -151,13 +153,13 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     private void handshake(RaftFrame first) {
       Optional<String> mismatch = Handshake.mismatch(first, self, 0, others);
       if (mismatch.isPresent() || closed) {
-        refuse(Status.FAILED_PRECONDITION, mismatch.orElse("store is stopping"));
+        refuse(Status.FAILED_PRECONDITION, mismatch.orElse(others.kind() + " is stopping"));
         return;
       }
       from = first.getEnvelope().getFromStore();
       Incoming older = streams.put(from, this);
       if (older != null) {
-        older.refuse(Status.ABORTED, "store " + from + " opened a newer stream");
+        older.refuse(Status.ABORTED, others.kind() + " " + from + " opened a newer stream");
       }
       listener.opened(from);
       responses.onNext(Handshake.to(from, first.getEnvelope().getFromIncarnation(), self));
@@ -188,7 +190,13 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     }
 
     void refuse(Status status, String reason) {
-      LOG.info("stream rejected: store={} from_store={} cause={}", self.storeId(), from, reason);
+      LOG.info(
+          "stream rejected: {}={} from_{}={} cause={}",
+          others.kind(),
+          self.storeId(),
+          others.kind(),
+          from,
+          reason);
       end();
       complete(status.withDescription(reason));
     }
