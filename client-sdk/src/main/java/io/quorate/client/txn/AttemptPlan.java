@@ -47,13 +47,14 @@ record AttemptPlan(
           }
           TxnRun.Ran ran =
               TxnRun.run(path, state, direct, reads.start(), Map.of(), reads.requests()::newId);
-          ReadSet read = new ReadSet(needed.readSet());
+          List<KeyRange> readSet = needed.readSet(direct);
+          ReadSet read = new ReadSet(readSet);
           List<KeyWrite> writes = ran.writes().stream()
               .map(write -> write.evaluated() != null && !read.contains(write.key())
                   ? write.asBlind()
                   : write)
               .toList();
-          return new AttemptPlan(reads, path, state, direct, needed.readSet(), writes);
+          return new AttemptPlan(reads, path, state, direct, readSet, writes);
         });
   }
 

@@ -3,6 +3,7 @@ package io.quorate.client.txn;
 import io.quorate.client.Compare;
 import io.quorate.client.OperationKind;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
 import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -33,6 +35,10 @@ final class TxnReads {
 
   private final List<Direct> direct = new ArrayList<>();
   private final Set<KeyRange> readSet = new LinkedHashSet<>();
+
+  /** Direct reads that may depend on only a part of their range, by their places. */
+  private final Map<Integer, PartialRead> partial = new LinkedHashMap<>();
+
   private final List<KeyRange> writtenBefore = new ArrayList<>();
   private int place;
 
@@ -62,9 +68,22 @@ final class TxnReads {
     return direct;
   }
 
-  /** Returns all ranges that must not change before the commit. */
+  /** Returns all ranges that the reads may depend on. */
   List<KeyRange> readSet() {
-    return List.copyOf(readSet);
+    Set<KeyRange> all = new LinkedHashSet<>(readSet);
+    partial.values().forEach(read -> all.add(read.range()));
+    return List.copyOf(all);
+  }
+
+  /**
+   * Returns the ranges that must not change before the commit, given the results of
+   * {@link #direct}.
+   */
+  List<KeyRange> readSet(Map<Integer, RangeResult> results) {
+    Set<KeyRange> all = new LinkedHashSet<>(readSet);
+    partial.forEach((at, read) ->
+        all.add(read.merge(Objects.requireNonNull(results.get(at)), 0).dependsOn()));
+    return List.copyOf(all);
   }
 
   private void need(KeyRange range, boolean values) {
@@ -114,12 +133,17 @@ final class TxnReads {
       direct.add(new Direct(place, read.range(), options, /* pinned= */ true));
       return;
     }
-    addToReadSet(read.range());
     if (writtenBefore.stream().anyMatch(range -> range.overlaps(read.range()))) {
+      addToReadSet(read.range());
       need(
           read.range(),
           !options.countOnly() && (!options.keysOnly() || options.target() == SortTarget.VALUE));
+    } else if (!options.count() && PartialRead.suits(read.range(), options)) {
+      PartialRead part = new PartialRead(read.range(), options, Map.of());
+      partial.put(place, part);
+      direct.add(new Direct(place, read.range(), part.storedOptions(), /* pinned= */ false));
     } else {
+      addToReadSet(read.range());
       direct.add(new Direct(place, read.range(), options, /* pinned= */ false));
     }
   }

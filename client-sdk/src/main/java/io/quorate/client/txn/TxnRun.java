@@ -120,9 +120,14 @@ final class TxnRun {
     }
     TxnOp.Range read = (TxnOp.Range) op;
     RangeResult found = direct.get(place);
-    return found == null
-        ? RangeSelection.of(
-            own.over(read.range(), state.in(read.range())), read.options(), revision)
+    if (found == null) {
+      return RangeSelection.of(
+          own.over(read.range(), state.in(read.range())), read.options(), revision);
+    }
+    // A partial read has fetched one key beyond its limit.
+    long limit = read.options().limit();
+    return limit > 0 && found.kvs().size() > limit
+        ? new RangeResult(revision, found.kvs().subList(0, (int) limit), true, found.count())
         : new RangeResult(revision, found.kvs(), found.more(), found.count());
   }
 

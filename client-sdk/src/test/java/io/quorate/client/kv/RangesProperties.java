@@ -11,6 +11,7 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
+import io.quorate.client.TxnOp;
 import io.quorate.client.sim.SimCluster;
 import io.quorate.client.wire.Messages;
 import io.quorate.model.Bytes;
@@ -76,6 +77,19 @@ class RangesProperties {
     if (!options.countOnly()) {
       assertThat(client.blocking().range(range, options.withoutCount()))
           .isEqualTo(new RangeResult(at, actual.kvs(), actual.more(), 0));
+      if (range.isUnbounded()
+          && range.start().compareTo(Bytes.utf8("r")) < 0
+          && !range.start().isEmpty()) {
+        RangeResult inTxn = client
+            .blocking()
+            .txn()
+            .then(TxnOp.range(range, options.withoutCount()))
+            .commit()
+            .range(0);
+        assertThat(inTxn)
+            .returns(actual.kvs(), RangeResult::kvs)
+            .returns(actual.more(), RangeResult::more);
+      }
     }
   }
 
