@@ -150,6 +150,9 @@ final class StoreMetrics {
         .description("times that a connection's event loop was woken to send responses")
         .register(registry);
     batches(registry, engine.readRounds(), "quorate.region.read", "reads");
+    FunctionCounter.builder("quorate.store.records.read", engine, StoreEngine::recordsRead)
+        .description("records read from the database, including deleted keys")
+        .register(registry);
   }
 
   private static void batches(

@@ -95,7 +95,7 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long asOf, boolean values) {
-    return now.walkReverse(range, Math.min(asOf, revision - 1), values);
+  public KeyWalk scanReverse(KeyRange range, long asOf, boolean values) {
+    return now.scanReverse(range, Math.min(asOf, revision - 1), values);
   }
 }

@@ -56,8 +56,8 @@ final class KeptValues implements VersionSource {
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
-    return withValues(during.walkReverse(range, revision, values), values);
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+    return withValues(during.scanReverse(range, revision, values), values);
   }
 
   private KeyWalk withValues(KeyWalk scan, boolean values) {

@@ -521,6 +521,11 @@ public final class StoreEngine implements AutoCloseable {
     return readRounds;
   }
 
+  /** Returns the number of records that the regions have read from the database. */
+  public long recordsRead() {
+    return store.recordsRead();
+  }
+
   /**
    * Starts to use the stored formats that the cluster's feature level allows. Blocks on disk I/O.
    */

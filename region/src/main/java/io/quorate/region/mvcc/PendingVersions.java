@@ -164,7 +164,7 @@ public final class PendingVersions implements VersionSource {
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
     return walk(range, revision, values, deletions.size(), /* reverse= */ true);
   }
 
@@ -180,7 +180,7 @@ public final class PendingVersions implements VersionSource {
 
   private KeyWalk merge(KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
     KeyWalk below =
-        reverse ? base.walkReverse(range, revision, values) : base.walk(range, revision, values);
+        reverse ? base.scanReverse(range, revision, values) : base.walk(range, revision, values);
     if (range.isEmpty() || byKey.isEmpty()) {
       return below;
     }

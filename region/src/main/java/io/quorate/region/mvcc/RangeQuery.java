@@ -103,7 +103,7 @@ public record RangeQuery(
   /** Opens the scan that finds the keys of the result. */
   KeyWalk scan(VersionSource source, long asOf) {
     return isReverse()
-        ? source.walkReverse(range, asOf, needsValues())
+        ? source.scanReverse(range, asOf, needsValues())
         : source.walk(range, asOf, needsValues());
   }
 

@@ -41,7 +41,7 @@ public interface VersionSource {
    * Same as {@link #walk}, in descending order. The default holds the whole range in memory, so
    * every source over stored data overrides it.
    */
-  default KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+  default KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
     try (KeyWalk ascending = walk(range, revision, values)) {
       return new BufferedReverseScan(ascending);
     }

@@ -520,8 +520,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
-    return pending.walkReverse(range, revision, values);
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+    return pending.scanReverse(range, revision, values);
   }
 
   /** Has no effect: a session holds no resources. */

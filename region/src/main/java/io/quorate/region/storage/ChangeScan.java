@@ -45,6 +45,7 @@ public final class ChangeScan implements AutoCloseable {
     }
 
     void fetch() {
+      store.database().countRecordsRead(1);
       if (entries.isValid()) {
         ChangeRecord.Change change = ChangeRecord.decode(entries.value());
         entry = change;

@@ -70,10 +70,10 @@ final class DeletedRanges implements VersionSource {
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
     return new Concatenation(visible(range)
         .sorted(Comparator.comparing(KeyRange::start).reversed())
-        .map(part -> base.walkReverse(part, revision, values))
+        .map(part -> base.scanReverse(part, revision, values))
         .toList());
   }
 

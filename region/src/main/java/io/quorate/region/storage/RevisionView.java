@@ -76,7 +76,7 @@ record RevisionView(
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long asOf, boolean values) {
-    return versions.walkReverse(range, Math.min(asOf, revision), values);
+  public KeyWalk scanReverse(KeyRange range, long asOf, boolean values) {
+    return versions.scanReverse(range, Math.min(asOf, revision), values);
   }
 }

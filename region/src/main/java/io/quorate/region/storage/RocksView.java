@@ -135,7 +135,7 @@ final class RocksView implements VersionSource {
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
     return disk.scanReverse(range, revision, values);
   }
 

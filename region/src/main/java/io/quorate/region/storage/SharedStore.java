@@ -208,6 +208,11 @@ public final class SharedStore implements AutoCloseable {
     return database;
   }
 
+  /** See {@link StoreDatabase#recordsRead}. */
+  public long recordsRead() {
+    return database.recordsRead();
+  }
+
   /**
    * Returns the way to ingest files; null if the store has no head index, since older builds would
    * not undo an ingestion.

@@ -188,7 +188,7 @@ final class StoredVersions implements VersionSource {
   }
 
   @Override
-  public KeyWalk walkReverse(KeyRange range, long revision, boolean values) {
-    return stored.walkReverse(range, revision, values);
+  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+    return stored.scanReverse(range, revision, values);
   }
 }

@@ -215,6 +215,7 @@ public final class LeaseColumnFamily {
         RocksIterator entry =
             database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
       for (entry.seek(start); StoreDatabase.isValid(entry); entry.next()) {
+        database.countRecordsRead(1);
         if (!visitor.visit(entry)) {
           return false;
         }

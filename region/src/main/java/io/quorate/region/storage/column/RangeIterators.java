@@ -25,6 +25,7 @@ import org.rocksdb.Slice;
 final class RangeIterators implements AutoCloseable {
   private static final byte[] NO_BOUND = new byte[0];
 
+  private final StoreDatabase database;
   private final @Nullable Slice lower;
   private final Slice upper;
   private final ReadOptions options;
@@ -47,6 +48,7 @@ final class RangeIterators implements AutoCloseable {
       ReadOptions options,
       boolean withHeads,
       boolean reverse) {
+    this.database = database;
     byte[] dataStart = reverse ? DataRange.lower(range) : NO_BOUND;
     byte[] headsStart = reverse ? HeadIndex.storageKey(range.start()) : NO_BOUND;
     byte[] dataEnd = DataRange.upper(range.end());
@@ -136,6 +138,7 @@ final class RangeIterators implements AutoCloseable {
 
   @Override
   public void close() {
+    database.countRecordsRead(data.moves() + (heads == null ? 0 : heads.moves()));
     opened.forEach(RocksIterator::close);
     closeOptions();
   }

@@ -26,6 +26,7 @@ final class RecordIterator {
   private final byte[] upper;
   private byte @Nullable [] key;
   private boolean started;
+  private long moves;
 
   RecordIterator(StoreDatabase database, RocksIterator records, byte[] lower, byte[] upper) {
     this.database = database;
@@ -37,6 +38,11 @@ final class RecordIterator {
   /** Returns the current storage key; null at the end, and before the first move. */
   byte @Nullable [] key() {
     return key;
+  }
+
+  /** Returns the number of steps and seeks so far. */
+  long moves() {
+    return moves;
   }
 
   byte[] value() {
@@ -118,6 +124,7 @@ final class RecordIterator {
   }
 
   private byte @Nullable [] current() {
+    moves++;
     try {
       return StoreDatabase.isValid(records) ? records.key() : null;
     } catch (RocksDBException e) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class StoreDatabase {
   private final int changesId;
   private final int metaId;
   private final int leaseId;
+  private final LongAdder recordsRead = new LongAdder();
   private volatile @Nullable BlobFiles blobs;
   private volatile @Nullable HeadIndex heads;
 
@@ -180,7 +182,20 @@ public final class StoreDatabase {
     }
   }
 
+  /**
+   * Returns the number of keys that were looked up, plus the records that scans of versions,
+   * changes and leases have passed.
+   */
+  public long recordsRead() {
+    return recordsRead.sum();
+  }
+
+  public void countRecordsRead(long records) {
+    recordsRead.add(records);
+  }
+
   public byte @Nullable [] read(String family, byte[] key) {
+    countRecordsRead(1);
     try {
       return db.get(families.apply(family), key);
     } catch (RocksDBException e) {
@@ -190,6 +205,7 @@ public final class StoreDatabase {
 
   /** Reads several keys together. Returns their values in their order; null for a missing one. */
   List<byte @Nullable []> readAll(ColumnFamilyHandle family, List<byte[]> keys) {
+    countRecordsRead(keys.size());
     try {
       List<byte @Nullable []> values = new ArrayList<>(keys.size());
       // A batch cannot prove that a key is missing. New keys come in runs, so they are read only
