@@ -183,6 +183,7 @@ public final class BalanceRegions implements Scheduler {
         if (OperatorBuilder.refusal(plan, config, isolation, others, region, target) == null
             && isolation.score(target, others) >= apart
             && isWorthMoving(plan, config, region, source, target)
+            && !overshoots(from, to, ClusterView.size(region), config)
             && imbalance.isLoweredBy(region, source, target)) {
           if (score(to, config) + ClusterView.size(region) * weight(to, config) > share
               && mustFill(source)) {
@@ -280,6 +281,29 @@ public final class BalanceRegions implements Scheduler {
     return region.approximateBytes() >= ClusterView.SIZE_MIN
         || plan.store(from).tally().replicas() > plan.store(to).tally().replicas() + 1
         || weight(plan.store(from), config) > weight(plan.store(to), config);
+  }
+
+  /**
+   * Returns whether the target would end with more data than the source has, both in bytes and
+   * relative to their disks. A disk stays full for a while after its replicas have left. By its
+   * free space alone, a store would give away all of them, and then get them back.
+   */
+  private static boolean overshoots(
+      StoreView from, StoreView to, long size, ScheduleConfig config) {
+    double source = (double) from.tally().bytes();
+    double target = (double) (to.tally().bytes() + size);
+    return target >= source
+        && usableBytes(from, config) > 0
+        && to.disk().capacity() > 0
+        && target * usableBytes(from, config) >= source * usableBytes(to, config);
+  }
+
+  /** Returns the size of the store's files at which its disk reaches low-space-ratio. */
+  private static double usableBytes(StoreView store, ScheduleConfig config) {
+    StoreView.Disk disk = store.disk();
+    return disk.used()
+        + disk.available()
+        - (1 - config.ratio(Setting.LOW_SPACE_RATIO)) * disk.capacity();
   }
 
   /** Returns 0 before the store's first report. */

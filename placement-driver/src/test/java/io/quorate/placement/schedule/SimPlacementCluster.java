@@ -90,6 +90,22 @@ final class SimPlacementCluster {
             store.saturation()));
   }
 
+  void disk(long id, StoreView.Disk disk) {
+    StoreView store = Objects.requireNonNull(stores.get(id));
+    stores.put(
+        id,
+        new StoreView(
+            store.store(),
+            store.liveness(),
+            disk,
+            store.stopping(),
+            store.held(),
+            store.quota(),
+            store.tally(),
+            store.role(),
+            store.saturation()));
+  }
+
   void saturation(long id, Saturation saturation) {
     StoreView store = Objects.requireNonNull(stores.get(id));
     stores.put(
