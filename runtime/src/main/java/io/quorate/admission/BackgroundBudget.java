@@ -36,7 +36,7 @@ public final class BackgroundBudget {
 
   /** The workers that share the time without a {@link BackgroundPacer}. */
   private enum Worker {
-    TURNS,
+    SLOTS,
     GARBAGE_COLLECTION
   }
 
@@ -128,7 +128,7 @@ public final class BackgroundBudget {
       return 0;
     }
     long wait = charge(nextSlotNanos[work.ordinal()], now);
-    activeUntil.put(Worker.TURNS, now + time.delay(now));
+    activeUntil.put(Worker.SLOTS, now + time.delay(now));
     return wait;
   }
 

@@ -23,7 +23,7 @@ class CompactionPacerTest {
   private final BackgroundBudget budget = new BackgroundBudget();
 
   @Test
-  void compactionsPauseAfterAStepUntilTheirTurnOrTheEndOfPacing() {
+  void compactionsPauseAfterAStepUntilTheNextOneOrTheEndOfPacing() {
     try (RaftDatabase database = LogFixture.openUnsynced(directory);
         CompactionPacerLoop pacer = new CompactionPacerLoop(database, budget)) {
       long unlimited = database.limiter().getBytesPerSecond();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * <p>That takes two steps. RocksDB learns of garbage only when a compaction of the table files
  * drops its references. It then frees it only by rewriting the oldest blob files, whatever they
  * contain. Keeping the garbage of constant overwrites small would multiply the writes. So a store
- * sweeps only after replicas have left, or while its clients write few long values.
+ * cleans up only after replicas have left, or while its clients write few long values.
  */
 final class BlobGarbagePolicy {
 
@@ -33,28 +33,28 @@ final class BlobGarbagePolicy {
   private static final double MAX_GARBAGE = 0.4;
   private static final double MAX_GARBAGE_IF_DEFERRED = 0.7;
   private static final double MAX_GARBAGE_IF_FULL = 0.02;
-  private static final double SWEEP_FROM = 0.1;
-  private static final double SWEEP_TO = 0.05;
+  private static final double CLEANUP_FROM = 0.1;
+  private static final double CLEANUP_TO = 0.05;
 
   /** Share of unrevealed garbage from which the table files are compacted. */
   private static final double MAX_HIDDEN = 0.03;
 
-  /** Garbage that is not worth a sweep. */
+  /** Garbage that is not worth a cleanup. */
   private static final long LITTLE_BYTES = 4 << 20;
 
   /** Share of the files that one compaction rewrites at most: RocksDB's default. */
   private static final double OLDEST_SHARE = 0.25;
 
-  /** A step of a sweep needs this much free space, and cannot be stopped. */
+  /** A step of a cleanup needs this much free space, and cannot be stopped. */
   private static final long STEP_BYTES = 8L * BlobFiles.FILE_BYTES;
 
   /** Bytes of table files that may be rewritten to reveal one byte of garbage. */
   private static final int TABLE_BYTES_PER_BYTE = 4;
 
-  /** Time without moves before a sweep. The next move would leave garbage in the new files. */
+  /** Time without moves before a cleanup. The next move would leave garbage in the new files. */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Clients write few long values if they need longer than this for the garbage of a sweep. */
+  /** Clients write few long values if they need longer than this for the garbage of a cleanup. */
   private static final double REFILL_SECONDS = 600;
 
   private static final double AVERAGED_SECONDS = 10;
@@ -64,13 +64,13 @@ final class BlobGarbagePolicy {
   private long movedAt;
   private double writtenPerSecond;
 
-  /** The store sweeps under any load until {@link Usage#written} reaches this value. */
-  private long sweepsUntilWritten;
+  /** The store cleans up under any load until {@link Usage#written} reaches this value. */
+  private long cleansUpUntilWritten;
 
   /** Estimate of the garbage that RocksDB does not know yet. */
   private long hiddenBytes;
 
-  private boolean sweeping;
+  private boolean cleaningUp;
 
   /** @param replicaBytes size of all versions of the store; what exceeds it is garbage */
   BlobGarbagePolicy(Usage first, long replicaBytes, long now) {
@@ -83,18 +83,19 @@ final class BlobGarbagePolicy {
   /** Takes the next measurement. The caller must carry the decision out. */
   Decision next(Usage usage, Disk disk, long now) {
     observe(usage, now);
-    boolean maySweep = now - movedAt >= REST_NANOS
+    boolean mayCleanUp = now - movedAt >= REST_NANOS
         && !disk.deferred()
-        && (usage.written() < sweepsUntilWritten
-            || writtenPerSecond * REFILL_SECONDS <= SWEEP_FROM * usage.bytes());
-    boolean compactsTables = (maySweep || disk.full())
+        && (usage.written() < cleansUpUntilWritten
+            || writtenPerSecond * REFILL_SECONDS <= CLEANUP_FROM * usage.bytes());
+    boolean compactsTables = (mayCleanUp || disk.full())
         && !usage.pinned()
         && exceeds(Math.min(hiddenBytes, usage.bytes()), MAX_HIDDEN, usage)
         && usage.tableBytes() <= TABLE_BYTES_PER_BYTE * hiddenBytes;
     if (compactsTables) {
       hiddenBytes = 0;
     }
-    sweeping = maySweep && exceeds(usage.garbage(), sweeping ? SWEEP_TO : SWEEP_FROM, usage);
+    cleaningUp =
+        mayCleanUp && exceeds(usage.garbage(), cleaningUp ? CLEANUP_TO : CLEANUP_FROM, usage);
     return new Decision(compactsTables, usage.files() == 0 ? 0 : rewrittenShare(usage, disk));
   }
 
@@ -109,7 +110,7 @@ final class BlobGarbagePolicy {
     if (usage.deletedRanges() != last.deletedRanges()) {
       // The size of a deleted range is unknown.
       hiddenBytes += usage.bytes() / TABLE_BYTES_PER_BYTE;
-      sweepsUntilWritten = usage.written() + usage.bytes();
+      cleansUpUntilWritten = usage.written() + usage.bytes();
       movedAt = now;
     } else if (usage.pinned() && last.pinned()) {
       movedAt = now;
@@ -126,7 +127,7 @@ final class BlobGarbagePolicy {
           ? shareOf(fitting / 2, usage)
           : 0;
     }
-    if (sweeping) {
+    if (cleaningUp) {
       // Each step may rewrite all table files too.
       long bytes = Math.min(disk.freeBytes() / 8, Math.max(STEP_BYTES, 4 * usage.tableBytes()));
       return shareOf(

@@ -43,7 +43,7 @@ class BlobGarbagePolicyTest {
   }
 
   @Test
-  void aSweepFollowsTheLastMoveUnderAnyLoad() {
+  void aCleanupFollowsTheLastMoveUnderAnyLoad() {
     garbage = BYTES / 4;
     deletedRanges++;
     pinned = true;

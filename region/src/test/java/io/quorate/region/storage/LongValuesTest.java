@@ -202,7 +202,7 @@ class LongValuesTest {
           Long.MAX_VALUE,
           now.addAndGet(Duration.ofMinutes(1).toNanos()),
           compactor::revealBlobGarbage);
-      // A sweep may end with 4 MiB of garbage.
+      // A cleanup may end with 4 MiB of garbage.
       return store.families().blobs().fileBytes() < 152 * 4 * LONG + (4 << 20);
     });
     assertThat(region.newest(key(1)).value()).isEqualTo(kept);

@@ -60,10 +60,10 @@ public final class IdleProcessors {
           ? times.get().idleSince(before.get())
           : OptionalDouble.empty();
       // In a container the JVM reports only the container's own use, and misses busy neighbours.
-      boolean asksJvm =
+      boolean usesJvm =
           ofMachine.isEmpty() || new ProcessorQuota(ROOT).processors().isPresent();
       int available = system.getAvailableProcessors();
-      idle = Stream.of(ofMachine, asksJvm ? reportedByJvm() : OptionalDouble.empty())
+      idle = Stream.of(ofMachine, usesJvm ? reportedByJvm() : OptionalDouble.empty())
           .flatMapToDouble(OptionalDouble::stream)
           .map(count -> Math.min(count, available))
           .min();
