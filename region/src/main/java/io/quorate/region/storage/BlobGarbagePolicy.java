@@ -70,7 +70,7 @@ final class BlobGarbagePolicy {
   /** Estimate of the garbage that RocksDB does not know yet. */
   private long hiddenBytes;
 
-  private boolean cleaningUp;
+  private boolean inCleanup;
 
   /** @param replicaBytes size of all versions of the store; what exceeds it is garbage */
   BlobGarbagePolicy(Usage first, long replicaBytes, long now) {
@@ -94,8 +94,8 @@ final class BlobGarbagePolicy {
     if (compactsTables) {
       hiddenBytes = 0;
     }
-    cleaningUp =
-        mayCleanUp && exceeds(usage.garbage(), cleaningUp ? CLEANUP_TO : CLEANUP_FROM, usage);
+    inCleanup =
+        mayCleanUp && exceeds(usage.garbage(), inCleanup ? CLEANUP_TO : CLEANUP_FROM, usage);
     return new Decision(compactsTables, usage.files() == 0 ? 0 : rewrittenShare(usage, disk));
   }
 
@@ -127,7 +127,7 @@ final class BlobGarbagePolicy {
           ? shareOf(fitting / 2, usage)
           : 0;
     }
-    if (cleaningUp) {
+    if (inCleanup) {
       // Each step may rewrite all table files too.
       long bytes = Math.min(disk.freeBytes() / 8, Math.max(STEP_BYTES, 4 * usage.tableBytes()));
       return shareOf(

@@ -178,12 +178,12 @@ public final class RangeCompactor {
   }
 
   /**
-   * @deprecated does not know the free space; use {@link #limitBlobGarbage(long, long, Runnable)}
+   * @deprecated does not notice the end of moves; use {@link #limitBlobGarbage(long, long,
+   *     Runnable)}
    */
   @Deprecated
   public void limitBlobGarbage() {
-    limitBlobGarbage(
-        shortage.get().orElse(Long.MAX_VALUE), System.nanoTime(), this::revealBlobGarbage);
+    limitBlobGarbage(shortage.get().orElse(Long.MAX_VALUE), /* now= */ 0, this::revealBlobGarbage);
   }
 
   /**
