@@ -50,6 +50,10 @@ public final class ReplicaRecovery {
         LOG.info("raft log of merged region deleted: region={}", region);
       }
     });
+    int indexes = store.deleteChangesOfMergedRegions();
+    if (indexes > 0) {
+      LOG.info("change indexes of merged regions deleted: regions={}", indexes);
+    }
     database.sync();
   }
 

@@ -51,9 +51,12 @@ public final class ChangeReader {
     ChangeScan scan = new ChangeScan();
     for (Lineage.Ancestor ancestor : lineage.ancestors()) {
       if (ancestor.upTo() > complete) {
+        // Check before the iterator is created: it does not see entries that are added later.
+        boolean applied =
+            store.hasSplitOff(ancestor.region(), region.descriptor().range());
         scan.add(store, ancestor.region(), after, Math.min(upTo, ancestor.upTo()));
         // Check after the iterator was created: it still sees entries that are deleted later.
-        if (!store.hasChangesSince(ancestor.region(), complete)) {
+        if (!applied || !store.hasChangesSince(ancestor.region(), complete)) {
           scan.close();
           return Optional.empty();
         }

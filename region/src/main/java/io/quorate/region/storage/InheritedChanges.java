@@ -97,7 +97,9 @@ final class InheritedChanges {
       Lineage.Ancestor ancestor = needed.get(i);
       Optional<GcCheckpoint> theirs = checkpointIfComplete(store, ancestor, own.upTo());
       // Each index must end where the next one begins.
-      if (theirs.isEmpty() || ancestor.upTo() != indexedFrom) {
+      if (theirs.isEmpty()
+          || ancestor.upTo() != indexedFrom
+          || !store.hasSplitOff(ancestor.region(), region.descriptor().range())) {
         return Optional.empty();
       }
       indexedFrom = theirs.get().notedFrom();

@@ -17,8 +17,8 @@ import org.rocksdb.WriteBatch;
  * Stateless.
  */
 /*
- * The counters are added up in memory, and stored again later. Records stored by key (data, lock, txn, dedupe) stay where they are. The right region's changes remain indexed under
- * its id, which the lineage lists.
+ * The counters are added up in memory, and stored again later. Records stored by key (data, lock, txn, dedupe) stay where they are. The right region's change index is deleted
+ * with its log. The lineage lists its id, so readers of earlier changes scan the versions.
  */
 final class MergedRegionRecords {
   /**

@@ -421,7 +421,30 @@ public final class SharedStore implements AutoCloseable {
   /** Adds the deletion of a merged region's remaining records to the batch that deletes its log. */
   public void endOfLog(WriteBatch batch, RegionId region) {
     database.deleteMeta(batch, region);
+    RegionColumnRanges.deleteChanges(database, batch, region);
     opened.remove(region);
+  }
+
+  /**
+   * Deletes the change indexes that releases up to 0.6 have left of merged regions, and returns
+   * their number. Must be called before any region is opened.
+   */
+  public int deleteChangesOfMergedRegions() {
+    List<RegionId> merged = new ArrayList<>();
+    database.scanMeta(RegionMeta.TOMBSTONE, entry -> {
+      RegionId region = RegionMeta.region(entry.key());
+      if (Tombstone.decode(entry.value()).replica() == Tombstone.EVERY_REPLICA
+          && RegionColumnRanges.hasChanges(database, region)) {
+        merged.add(region);
+      }
+    });
+    for (RegionId region : merged) {
+      try (WriteBatch batch = new WriteBatch()) {
+        RegionColumnRanges.deleteChanges(database, batch, region);
+        database.write(batch);
+      }
+    }
+    return merged.size();
   }
 
   RegionStore.State load(RegionId region) {
@@ -456,6 +479,19 @@ public final class SharedStore implements AutoCloseable {
   Lineage lineage(RegionId region) {
     byte[] known = database.readMeta(RegionMeta.LINEAGE, region);
     return known == null ? Lineage.NONE : Lineage.decode(known);
+  }
+
+  /**
+   * Returns whether this store's replica of a former region has applied the split that gave away
+   * the keys of {@code part}. Otherwise its change index lacks their last changes. A region loses
+   * keys only at its start, so it lies behind them from then on. A replica that has also missed the
+   * merge which brought those keys lies before them, and does not keep the part from this store.
+   */
+  boolean hasSplitOff(RegionId former, KeyRange part) {
+    byte[] record = database.readMeta(RegionMeta.DESCRIPTOR, former);
+    return record != null
+        && !part.isUnbounded()
+        && RegionMeta.descriptor(record).range().start().compareTo(part.end()) >= 0;
   }
 
   /**

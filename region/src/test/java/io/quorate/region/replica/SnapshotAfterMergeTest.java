@@ -12,6 +12,7 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
+import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeState;
@@ -22,7 +23,10 @@ import io.quorate.region.merge.MergeListener;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
+import io.quorate.region.storage.ChangeRevision;
+import io.quorate.region.storage.ChangeScan;
 import io.quorate.region.storage.Entries;
+import io.quorate.region.storage.NotedChange;
 import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
@@ -163,6 +167,64 @@ class SnapshotAfterMergeTest {
       assertThat(asleep.store().has(RIGHT)).isFalse();
       assertThat(oldLeft.newest(Bytes.utf8("z")).isLive()).isFalse();
       pinned.close();
+    }
+  }
+
+  /**
+   * Gives the sleeping store a region that was split off the merged one, beside its left replica
+   * from before the merge. That replica's index lacks the changes at the revisions 5 and 6.
+   */
+  private static RegionStore partBesideItsOutdatedParent(TestStore awake, TestStore asleep)
+      throws Exception {
+    Neighbours old = neighbours(asleep);
+    merge(old.left(), old.right());
+    Neighbours both = neighbours(awake);
+    RegionStore left = both.left();
+    merge(left, both.right());
+    left.changes().merge(4, 1, new MergeStep.Commit(3));
+    put(left, 5, 2, "p");
+    put(left, 6, 2, "p");
+    left.changes().advanceGcSafePoint(7, 1, new AdvanceGcSafePoint(4));
+    assertThat(left.clean().orElseThrow().step(100)).isTrue();
+    RegionId part = new RegionId(10);
+    Split split = new Split(
+        left.descriptor().epoch(),
+        List.of(
+            new Split.NewRegion(Bytes.utf8("n"), new RegionId(9), List.of(9L)),
+            new Split.NewRegion(Bytes.utf8("q"), part, List.of(10L))));
+    left.changes().split(8, 1, split, new NoGroups());
+    try (RangeSnapshot pinned = RangeSnapshot.of(awake.store(), part)) {
+      return SnapshotTransfers.fill(asleep, pinned);
+    }
+  }
+
+  @Test
+  void aWatchDoesNotRelyOnTheIndexOfAnOutdatedParent() throws Exception {
+    try (TestStore awake = open("awake");
+        TestStore asleep = open("asleep")) {
+      RegionStore part = partBesideItsOutdatedParent(awake, asleep);
+      ChangeRevision after = ChangeRevision.endOf(4);
+
+      try (ChangeScan index = part.changeReader().changes(after, 6).orElse(null)) {
+        assertThat(index).as("an index that is taken for complete").isNull();
+      }
+      RegionStore original = awake.store().opened(part.descriptor().id()).orElseThrow();
+      try (ChangeScan index = original.changeReader().changes(after, 6).orElseThrow()) {
+        assertThat(index.next()).extracting(NotedChange::revision).isEqualTo(5L);
+      }
+    }
+  }
+
+  @Test
+  void garbageCollectionDoesNotRelyOnTheIndexOfAnOutdatedParent() throws Exception {
+    try (TestStore awake = open("awake");
+        TestStore asleep = open("asleep")) {
+      RegionStore part = partBesideItsOutdatedParent(awake, asleep);
+
+      part.changes().advanceGcSafePoint(part.appliedIndex() + 1, 5, new AdvanceGcSafePoint(7));
+      assertThat(part.clean().orElseThrow().step(100)).isTrue();
+
+      assertThat(TestStore.versions(asleep.store(), part.descriptor().range())).hasSize(1);
     }
   }
 

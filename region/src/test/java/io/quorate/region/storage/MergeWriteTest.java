@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** The writes of a merge on one replica, with a crash before and after each. */
@@ -160,6 +161,49 @@ final class MergeWriteTest {
         .mapToObj(kind -> (byte) kind)
         .filter(kind -> !ofMerge.contains(kind))
         .map(kind -> Arrays.toString(store.families().readMeta(kind, LEFT)))
+        .toList();
+  }
+
+  @Test
+  void theRightRegionsChangeIndexIsDeletedWithItsLog() {
+    List<String> all = disk.records(StoreDatabase.CHANGES);
+    merge();
+    endRightLog();
+
+    assertThat(disk.records(StoreDatabase.CHANGES))
+        .isEqualTo(ofLeft(all))
+        .isNotEqualTo(all)
+        .isNotEmpty();
+  }
+
+  @Test
+  void aChangeIndexThatAnEarlierReleaseLeftIsDeletedOnce() throws RocksDBException {
+    merge();
+    endRightLog();
+    try (WriteBatch batch = new WriteBatch()) {
+      batch.put(
+          disk.database().family(StoreDatabase.CHANGES),
+          ChangeRecord.key(RIGHT, 9, 0),
+          new byte[1]);
+      disk.database().write(batch);
+    }
+    List<String> all = disk.records(StoreDatabase.CHANGES);
+
+    assertThat(disk.store().deleteChangesOfMergedRegions()).isOne();
+    assertThat(disk.records(StoreDatabase.CHANGES)).isEqualTo(ofLeft(all));
+    assertThat(disk.store().deleteChangesOfMergedRegions()).isZero();
+  }
+
+  private void endRightLog() {
+    try (WriteBatch batch = new WriteBatch()) {
+      disk.store().endOfLog(batch, RIGHT);
+      disk.database().write(batch);
+    }
+  }
+
+  private static List<String> ofLeft(List<String> changes) {
+    return changes.stream()
+        .filter(entry -> entry.startsWith("%016x".formatted(LEFT.value())))
         .toList();
   }
 

@@ -6,7 +6,10 @@ import io.quorate.model.RegionId;
 import io.quorate.region.mvcc.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -77,6 +80,28 @@ public final class RegionColumnRanges {
    */
   public static FamilySlice changes(long first, long end) {
     return new FamilySlice(StoreDatabase.CHANGES, number(first), number(end));
+  }
+
+  /** Returns whether the change index has an entry under the region's id. */
+  public static boolean hasChanges(StoreDatabase database, RegionId region) {
+    try (Slice end = new Slice(number(region.value() + 1).unsafeArray());
+        ReadOptions options = new ReadOptions().setIterateUpperBound(end);
+        RocksIterator entry =
+            database.db().newIterator(database.family(StoreDatabase.CHANGES), options)) {
+      entry.seek(number(region.value()).unsafeArray());
+      return StoreDatabase.isValid(entry);
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading the change index of region " + region, e);
+    }
+  }
+
+  /** Adds the deletion of the change index under the region's id to the batch. */
+  public static void deleteChanges(StoreDatabase database, WriteBatch batch, RegionId region) {
+    try {
+      delete(database, batch, List.of(changes(region.value(), region.value() + 1)));
+    } catch (RocksDBException e) {
+      throw StoreDatabase.failed("deleting the change index of region " + region, e);
+    }
   }
 
   /** Adds the deletion of all records stored by user key in the range to the batch. */
