@@ -1,16 +1,13 @@
 package io.quorate.region.replica;
 
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionId;
-import io.quorate.model.StoreId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.storage.SharedStore;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +29,11 @@ final class RemovalQueue implements AutoCloseable {
   private final ExecutorService thread;
   private final Set<RegionId> queued = ConcurrentHashMap.newKeySet();
 
-  RemovalQueue(StoreId self, SharedStore store, RaftDatabase database) {
+  /** @param thread is shut down with the queue */
+  RemovalQueue(SharedStore store, RaftDatabase database, ExecutorService thread) {
     this.store = store;
     this.database = database;
-    this.thread =
-        Executors.newSingleThreadExecutor(DaemonThreads.named("store-" + self + "-removals"));
+    this.thread = thread;
   }
 
   /**

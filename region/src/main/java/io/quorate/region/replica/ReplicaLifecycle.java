@@ -1,7 +1,6 @@
 package io.quorate.region.replica;
 
 import io.quorate.admission.BackgroundBudget;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -11,7 +10,6 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.host.RaftHost;
-import io.quorate.raft.host.Snapshots;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.membership.MoveLimits;
@@ -29,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.rocksdb.WriteBatch;
@@ -73,6 +70,7 @@ public final class ReplicaLifecycle
   private final StoreId self;
   private final RaftDatabase database;
   private final RaftHost raft;
+  private final ReplicaRunner runner;
   private final SharedStore store;
   private final RangeClaims claims;
   private final SnapshotInstaller install;
@@ -122,13 +120,39 @@ public final class ReplicaLifecycle
       BackgroundBudget background,
       Engine engine,
       Object lock) {
+    this(
+        limits,
+        self,
+        database,
+        raft,
+        store,
+        parts,
+        background,
+        engine,
+        lock,
+        ReplicaRunner.on(raft));
+  }
+
+  ReplicaLifecycle(
+      MoveLimits limits,
+      StoreId self,
+      RaftDatabase database,
+      RaftHost raft,
+      SharedStore store,
+      RegionStateMachine.Parts parts,
+      BackgroundBudget background,
+      Engine engine,
+      Object lock,
+      ReplicaRunner runner) {
     this.limits = limits;
     this.self = self;
     this.database = database;
     this.raft = raft;
+    this.runner = runner;
     this.store = store;
     this.deletion = new ReplicaDeletion(store, database, raft);
-    this.removals = new RemovalQueue(self, store, database);
+    this.removals =
+        new RemovalQueue(store, database, runner.newThread("store-" + self + "-removals"));
     this.corruptReplicas = new DamagedReplicas(store, database, deletion);
     this.claims = new RangeClaims(store);
 
@@ -138,8 +162,7 @@ public final class ReplicaLifecycle
     this.lock = lock;
     this.missingReplicaRequests = new MissingReplicaRequests(
         limits.asksRemembered(), limits.missingReplicaDelay().toNanos());
-    this.thread =
-        Executors.newSingleThreadExecutor(DaemonThreads.named("store-" + self + "-replicas"));
+    this.thread = runner.newThread("store-" + self + "-replicas");
   }
 
   public RangeClaims claims() {
@@ -179,9 +202,7 @@ public final class ReplicaLifecycle
   private Running begin(RegionId region, long replica, Optional<RegionStore> whole) {
     ReplicaId id = new ReplicaId(self.value(), replica);
     ReplicaStateMachine machine = new ReplicaStateMachine(shared, region, id, whole);
-    ReplicatedLog<EntryResult> replicated =
-        raft.start(new GroupId(region.value()), id, machine, Snapshots.ranges(machine));
-    Running started = new Running(machine, replicated);
+    Running started = new Running(machine, runner.start(machine));
     running.put(region, started);
     missingReplicaRequests.onReplicaCreated(region);
     return started;
@@ -229,7 +250,8 @@ public final class ReplicaLifecycle
     }
   }
 
-  private void make(RegionId region, long replica) {
+  /** Creates the empty replica that a leader has requested, unless it exists or was removed. */
+  void make(RegionId region, long replica) {
     synchronized (lock) {
       if (!engine.running()) {
         return;
@@ -292,7 +314,7 @@ public final class ReplicaLifecycle
     whileHere(machine, bad -> {
       corruptReplicas.remember(machine.region(), machine.self().replica(), reason);
       // Its log is intact, but this replica must not be leader, neither now nor after a restart.
-      raft.stop(new GroupId(machine.region().value()));
+      runner.stop(machine.region());
     });
   }
 
@@ -302,7 +324,7 @@ public final class ReplicaLifecycle
    */
   @Override
   public void broken(ReplicaStateMachine machine) {
-    whileHere(machine, stopped -> raft.stop(new GroupId(machine.region().value())));
+    whileHere(machine, stopped -> runner.stop(machine.region()));
   }
 
   /** Runs the task later under the lock, unless the replica has ended or was replaced by then. */
@@ -500,7 +522,7 @@ public final class ReplicaLifecycle
    * stopped.
    */
   private void stop(RegionId region) {
-    raft.stop(new GroupId(region.value()));
+    runner.stop(region);
     machine(region).ifPresent(ReplicaStateMachine::stopDownload);
     engine.drop(region);
     running.remove(region);

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * The log of one replica, controlled by the test: it applies entries and completes ReadIndex
  * requests only on command.
  */
-final class HeldBackLog implements ReplicatedLog<EntryResult> {
+public final class HeldBackLog implements ReplicatedLog<EntryResult> {
   static final long TERM = 3;
 
   private final ReplicaId self;
@@ -35,7 +35,7 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
   private long index = 1;
   boolean diskBehind;
 
-  HeldBackLog(ReplicaId self, StateMachine<EntryResult> machine) {
+  public HeldBackLog(ReplicaId self, StateMachine<EntryResult> machine) {
     this.self = self;
     this.machine = machine;
   }

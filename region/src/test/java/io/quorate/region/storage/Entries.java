@@ -23,7 +23,8 @@ public final class Entries {
     return at(region, region.appliedIndex() + 1, 1, commands);
   }
 
-  static LogEntry at(RegionStore region, long index, long term, List<LoggedCommand> commands) {
+  public static LogEntry at(
+      RegionStore region, long index, long term, List<LoggedCommand> commands) {
     return new LogEntry(
         index,
         term,
@@ -42,7 +43,7 @@ public final class Entries {
     return apply(region, at(region, index, 1, commands));
   }
 
-  static List<Outcome> apply(RegionStore region, LogEntry entry) {
+  public static List<Outcome> apply(RegionStore region, LogEntry entry) {
     return apply(region, entry, session -> {});
   }
 

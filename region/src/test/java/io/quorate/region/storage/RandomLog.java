@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.SequentialKeys;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.Command;
@@ -50,36 +51,63 @@ import java.util.TreeSet;
  * keeps only the promises of PD and of a transaction's coordinator: revisions are unique, and a
  * transaction commits at one revision.
  */
-final class RandomLog {
+public final class RandomLog {
   private static final Bytes PREFIX = Bytes.utf8("k/");
-  private static final List<KeyRange> ALL = List.of(KeyRange.ALL);
 
   private final Random random;
   private final Commands plain;
-  private final RegionStore state;
+  private RegionStore state;
   private final List<LoggedCommand> sent = new ArrayList<>();
   private final Map<TxnId, Long> commitRevisions = new HashMap<>();
   private long revision = 10;
   private int restoredSub = 100;
 
   /** @param state a replica that applies each entry before the next one is drawn */
-  RandomLog(Random random, RegionStore state) {
+  public RandomLog(Random random, RegionStore state) {
     this.random = random;
     this.plain = new Commands(random, PREFIX);
     this.state = state;
   }
 
-  List<Bytes> keys() {
+  public List<Bytes> keys() {
     return plain.keys();
   }
 
   /** Returns a revision of the recent past. */
-  long earlier() {
+  public long earlier() {
     return Math.max(1, revision - random.nextInt(40));
   }
 
   long unusedRevision() {
     return ++revision;
+  }
+
+  private KeyRange range() {
+    return state.descriptor().range();
+  }
+
+  /** Draws a command for one of several regions. Few have keys outside its range. */
+  public LoggedCommand nextFor(RegionStore region) {
+    state = region;
+    LoggedCommand drawn = next();
+    for (int i = 0; i < 10 && !drawn.command().within(range()); i++) {
+      drawn = next();
+    }
+    return drawn;
+  }
+
+  /**
+   * Returns the command that must follow a merge. A revocation closes its lease in all regions
+   * before it ends in one, which the drawn commands do not. This one closes the ended leases that
+   * have keys.
+   */
+  public LoggedCommand afterMerge(RegionDescriptor whole) {
+    List<Bytes> inside = keys().stream().filter(whole.range()::contains).toList();
+    return new LoggedCommand(
+        ++revision,
+        whole.epoch().version(),
+        IdempotencyKey.NONE,
+        new RepairLeases(List.of(), inside, 0));
   }
 
   LoggedCommand next() {
@@ -203,14 +231,14 @@ final class RandomLog {
         new ExpireKeys(List.of(new ExpireKeys.Expired(key, state.head(key).modRevision())));
       default ->
         random.nextInt(4) > 0
-            ? new LeaseKeyCommand.Attach(id, grant, KeyRange.ALL, revision)
+            ? new LeaseKeyCommand.Attach(id, grant, range(), revision)
             : new RepairLeases(
                 List.of(new RepairLeases.Foreign(id, grant)), List.of(key), random.nextInt(2));
     };
   }
 
   private Command transaction() {
-    List<WriteLock> locks = state.locks().writes(KeyRange.ALL, 100);
+    List<WriteLock> locks = state.locks().writes(range(), 100);
     if (!locks.isEmpty()) {
       return end(locks.get(random.nextInt(locks.size())));
     }
@@ -243,12 +271,13 @@ final class RandomLog {
           new TxnAppend(new Append(log, SequentialKeys.of(log, start), log, 0), writes.size());
       return new LastAgentCommit(
           new OnePhaseCommit(txn, start, new ReadWriteSet(puts, List.of())),
-          ALL,
+          List.of(range()),
           writes.get(0).intent().blind() ? Optional.of(append) : Optional.empty());
     }
     return random.nextInt(3) == 0
         ? new OnePhaseCommit(txn, start, what)
-        : new Prewrite(new LockHolder(txn, start, writes.get(0).key(), 100), what, ALL);
+        : new Prewrite(
+            new LockHolder(txn, start, writes.get(0).key(), 100), what, List.of(range()));
   }
 
   /** Returns a step towards the end of the lock's transaction. */
@@ -262,14 +291,20 @@ final class RandomLog {
         return new DeleteLockedKeys(txn, commit, lock.key(), lock.intent().sub(), 2);
       }
       ResolveLocks.Fate fate = List.of(ResolveLocks.Fate.values()).get(random.nextInt(3));
-      return new ResolveLocks(List.of(new ResolveLocks.Resolution(txn, fate, commit, ALL)));
+      return new ResolveLocks(
+          List.of(new ResolveLocks.Resolution(txn, fate, commit, List.of(range()))));
     }
-    PrimaryTxnCommand.Commit commits = new PrimaryTxnCommand.Commit(txn, primary, commit, ALL);
+    PrimaryTxnCommand.Commit commits =
+        new PrimaryTxnCommand.Commit(txn, primary, commit, List.of(range()));
     return switch (random.nextInt(10)) {
-      case 0 -> new PrimaryTxnCommand.RollBack(txn, start, primary, ALL);
+      case 0 -> new PrimaryTxnCommand.RollBack(txn, start, primary, List.of(range()));
       case 1 -> new PrimaryTxnCommand.Abandon(txn, start, primary);
       case 2 -> new PrimaryTxnCommand.Push(txn, primary, earlier());
-      case 3 -> new CommitWithAppend(commits, append(), 50);
+      case 3 -> {
+        // A request names no start of its append: it is in the region of the primary key.
+        Append append = append();
+        yield append.within(range()) ? new CommitWithAppend(commits, append, 50) : commits;
+      }
       case 4 -> new DeleteTxnRecords(List.of(new DeleteTxnRecords.Decided(txn, primary)));
       default -> commits;
     };

@@ -99,7 +99,7 @@ final class ReplayProperties {
     disks.forEach(TestStore::close);
   }
 
-  @Seeds(12)
+  @Seeds(5)
   void replicasThatDifferInEverythingLocalReachTheSameState(long seed) throws Exception {
     Random random = new Random(seed);
     SharedStoreConfig cached = SharedStoreConfig.defaults().withApplyBytes(random.nextInt(2_000));

@@ -67,6 +67,7 @@ public final class TestStore implements AutoCloseable {
 
   /** Opens a copy of the files as a killed process would leave them. */
   public TestStore afterKill(Path image) throws IOException, RocksDBException {
+    database.db().disableFileDeletions();
     database.db().pauseBackgroundWork();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.toList()) {
@@ -74,6 +75,7 @@ public final class TestStore implements AutoCloseable {
       }
     } finally {
       database.db().continueBackgroundWork();
+      database.db().enableFileDeletions();
     }
     return new TestStore(image, config, featureLevel);
   }
@@ -138,7 +140,7 @@ public final class TestStore implements AutoCloseable {
   }
 
   /** Returns all records of a column family in hexadecimal. */
-  List<String> records(String family) {
+  public List<String> records(String family) {
     List<String> records = new ArrayList<>();
     try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
         RocksIterator at = database.db().newIterator(database.family(family), options)) {
@@ -163,8 +165,11 @@ public final class TestStore implements AutoCloseable {
 
   /** Creates a region whose log starts after index 1 and term 1. */
   public RegionStore create(long region, KeyRange range) {
-    RegionDescriptor descriptor = new RegionDescriptor(
-        new RegionId(region), range, RegionEpoch.FIRST, List.of(Peer.voter(1, region)));
+    return create(new RegionDescriptor(
+        new RegionId(region), range, RegionEpoch.FIRST, List.of(Peer.voter(1, region))));
+  }
+
+  public RegionStore create(RegionDescriptor descriptor) {
     try (WriteBatch batch = new WriteBatch()) {
       store.create(batch, descriptor, 1, 1);
       database.write(batch);

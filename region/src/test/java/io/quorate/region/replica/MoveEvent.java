@@ -1,0 +1,24 @@
+package io.quorate.region.replica;
+
+/** What happens in a {@link MoveSimulation}. Its fixed seeds must reach each event. */
+enum MoveEvent {
+  LEARNER_ADDED,
+  LEARNER_PROMOTED,
+  MEMBER_REMOVED,
+  ELECTION,
+  SPLIT,
+  SPLIT_DURING_DOWNLOAD,
+  SPLIT_WITHOUT_ITS_NEW_REGION,
+  MERGE,
+  SNAPSHOT_REFUSED,
+  DOWNLOAD_BROKEN,
+  DOWNLOAD_DROPPED,
+  SENDER_LOST,
+  EMPTY_REPLICA_FILLED,
+  DATA_REPLACED,
+  INSTALLATION_FAILED,
+  CRASH,
+  CRASH_DURING_DOWNLOAD,
+  CRASH_DURING_INSTALLATION,
+  UPGRADE
+}
