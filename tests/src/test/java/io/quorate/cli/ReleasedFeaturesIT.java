@@ -31,7 +31,7 @@ class ReleasedFeaturesIT {
   Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"741beee4", "9bba3394", "f89d241d"})
+  @ValueSource(strings = {"741beee4", "9bba3394", "f89d241d", "5fa4d630"})
   void theDirectoryOfAKilledClusterOpensAndItsKeysExpire(String commit) throws IOException {
     Path release = ReleasedFiles.ROOT.resolve(commit);
     ReleasedFiles.unpack(release.resolve("cluster.zip"), directory);
@@ -53,7 +53,9 @@ class ReleasedFeaturesIT {
         "9bba3394/backup",
         "9bba3394/snapshot",
         "f89d241d/backup",
-        "f89d241d/snapshot"
+        "f89d241d/snapshot",
+        "5fa4d630/backup",
+        "5fa4d630/snapshot"
       })
   void aCopyIsRestoredWhole(String name) throws IOException {
     Path copy = ReleasedFiles.ROOT.resolve(name);
