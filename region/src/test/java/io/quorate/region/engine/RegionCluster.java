@@ -5,7 +5,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.memory.RequestMemory;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
@@ -13,6 +17,9 @@ import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.raft.host.RaftConfig;
 import io.quorate.raft.host.RaftHost;
+import io.quorate.region.command.Split;
+import io.quorate.region.membership.MoveLimits;
+import io.quorate.region.merge.MergeLimits;
 import io.quorate.region.serve.CountingOracle;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
@@ -24,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,8 +49,11 @@ final class RegionCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long RESPONSE_WITHIN_SECONDS = 15;
 
+  static final Duration LONGEST_ELECTION_TIMEOUT = Duration.ofSeconds(60);
+
   final CountingOracle oracle = new CountingOracle();
   private final Path directory;
+  private final StoreEngineConfig engineConfig;
   private final UnaryOperator<RaftConfig> settings;
   private final Map<Long, Store> stores = new ConcurrentSkipListMap<>();
   private final Map<Long, Integer> ports = new ConcurrentHashMap<>();
@@ -55,18 +66,71 @@ final class RegionCluster implements AutoCloseable {
   }
 
   RegionCluster(Path directory, UnaryOperator<RaftConfig> settings) {
+    this(directory, settings, StoreEngineConfig.defaults());
+  }
+
+  private RegionCluster(
+      Path directory, UnaryOperator<RaftConfig> settings, StoreEngineConfig engineConfig) {
     this.directory = directory;
+    this.engineConfig = engineConfig;
     this.settings = settings;
     for (long id = 1; id <= 3; id++) {
       start(id);
     }
   }
 
+  /**
+   * Starts a cluster in which a slow machine neither changes a leader nor aborts a transfer or
+   * merge. Store 1 leads its only region.
+   */
+  static RegionCluster withoutUnplannedElections(Path directory, RegionId first) {
+    StoreEngineConfig usual = StoreEngineConfig.defaults();
+    MoveLimits moves = usual.moves();
+    RegionCluster cluster = new RegionCluster(
+        directory,
+        raft ->
+            raft.withTimeouts(LONGEST_ELECTION_TIMEOUT, Duration.ofSeconds(1), raft.heartbeat()),
+        new StoreEngineConfig(
+            usual.region(),
+            usual.regionThreads(),
+            usual.readerThreads(),
+            usual.maxQueuedReads(),
+            usual.store(),
+            usual.tick(),
+            new MoveLimits(
+                moves.promoteLag(),
+                TIMEOUT,
+                TIMEOUT,
+                moves.missingReplicaDelay(),
+                moves.asksRemembered(),
+                moves.installRetries()),
+            usual.cleaning(),
+            new MergeLimits(TIMEOUT, usual.merges().askEvery()),
+            usual.leases(),
+            usual.watch(),
+            usual.resolveEvery()));
+    List<Peer> peers = List.of(Peer.voter(1, 1), Peer.voter(2, 2), Peer.voter(3, 3));
+    cluster.create(new RegionDescriptor(first, KeyRange.ALL, RegionEpoch.FIRST, peers), 1);
+    return cluster;
+  }
+
+  /** Makes the keys before {@code end} a new region. Its replicas get the ids after its own. */
+  void split(RegionId parent, Bytes end, RegionId child) {
+    RegionHost leader = leader(parent);
+    List<Long> replicas = leader.descriptor().peers().stream()
+        .map(peer -> child.value() + peer.store().value())
+        .toList();
+    leader
+        .split(new Split(
+            leader.descriptor().epoch(), List.of(new Split.NewRegion(end, child, replicas))))
+        .join();
+  }
+
   void start(long id) {
     RaftConfig config = settings.apply(RaftConfig.defaults(42, id, 0)
         .withTimeouts(Duration.ofMillis(600), Duration.ofMillis(200), Duration.ofMillis(100)));
     StoreEngine engine = StoreEngine.open(
-        StoreEngineConfig.defaults(),
+        engineConfig,
         new StoreId(id),
         directory.resolve("store-" + id),
         new EngineParts(

@@ -511,8 +511,10 @@ class LeaseSimulation {
       if (over) {
         return;
       }
-      long draw = scheduler.pick(0, 9);
-      if (draw < 4) {
+      long draw = scheduler.pick(0, 12);
+      if (draw > 9) {
+        cluster.transferLeader(owner(anyKey()).id());
+      } else if (draw < 4) {
         cluster.group(owner(anyKey()).id()).electAny();
       } else if (draw < 5) {
         oracle.failOver();

@@ -121,6 +121,9 @@ final class SimRegions {
   @Nullable
   IntPredicate receivesIdleMessages;
 
+  /** Whether all other messages between stores arrive once and in time. */
+  boolean reliableMessages;
+
   /** Whether stores exchange resolved revisions. */
   boolean followers;
 
@@ -353,6 +356,10 @@ final class SimRegions {
   /** Delivers a message late, twice or not at all. */
   private void sendLater(int to, LongConsumer send) {
     assertThat(to).isBetween(1, stores());
+    if (reliableMessages) {
+      send.accept(scheduler.pick(1000, 5_000_000));
+      return;
+    }
     int copies = scheduler.chance(0.1) ? 0 : scheduler.chance(0.1) ? 2 : 1;
     for (int i = 0; i < copies; i++) {
       send.accept(
@@ -495,6 +502,18 @@ final class SimRegions {
     return group == null
         ? 0
         : group.leader().map(leader -> (int) leader.store()).orElse(0);
+  }
+
+  /** Requests that the region's leader hands over to the next store. It may fail. */
+  void transferLeader(RegionId region) {
+    int leader = leaderStore(region);
+    if (leader != 0) {
+      StoreId next = new StoreId(leader % stores() + 1L);
+      host(leader, region)
+          .ifPresent(host -> Futures.onComplete(
+              host.transferLeadership(host.descriptor().peerOn(next).orElseThrow()),
+              (done, failure) -> {}));
+    }
   }
 
   /** Elects a running replica in each group without a leader. */
