@@ -17,13 +17,12 @@ import io.quorate.proto.etcd.AuthUserDeleteRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.AuthUserRevokeRoleRequest;
 import io.quorate.proto.etcd.auth.Permission;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares random users, roles and ranges with a model of ten keys that checks every permission for
@@ -100,8 +99,7 @@ class PermissionCheckerProperties {
         .anyMatch(permission -> grants(permission, key(key), writes));
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Seeds(8)
   void singleKeysAreJudgedAsTheModelDoes(long seed) {
     Random random = new Random(seed);
     AuthImage image = AuthImage.EMPTY;

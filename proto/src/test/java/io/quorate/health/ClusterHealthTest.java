@@ -23,6 +23,7 @@ import io.quorate.proto.StoreHealthReport;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
+import io.quorate.testing.SeedBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -285,7 +286,7 @@ class ClusterHealthTest {
   /** The model stops every set of servers, and counts the voters that remain. */
   @Test
   void survivedFailuresAndStopsMatchAModel() {
-    for (int seed = 0; seed < 500; seed++) {
+    for (long seed = SeedBase.plus(0); seed < SeedBase.plus(500); seed++) {
       Random random = new Random(seed);
       int size = 1 + random.nextInt(6);
       cluster.clearStores().clearPlacementMembers();

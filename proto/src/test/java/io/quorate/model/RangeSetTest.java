@@ -2,6 +2,7 @@ package io.quorate.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.SeedBase;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
@@ -16,7 +17,7 @@ class RangeSetTest {
 
   @Test
   void behavesAsASetOfKeys() {
-    for (int seed = 0; seed < 500; seed++) {
+    for (long seed = SeedBase.plus(0); seed < SeedBase.plus(500); seed++) {
       Random random = new Random(seed);
       RangeSet set = new RangeSet();
       BitSet model = new BitSet();

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
  * Runs a test with each of n fixed values of {@code long seed}, so that builds of the same sources
  * have the same result. {@code -Dseed=S} repeats only seed S. {@code -Dseeds=N} is for long runs: N
  * fixed seeds and one random seed. With {@code -Dseeds.from=M}, only the N seeds from M on are
- * used, so that a long run can be divided.
+ * used, so that a long run can be divided. A {@link SeedBase} moves all seeds but S, and leaves out
+ * the random one.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -40,7 +41,8 @@ public @interface Seeds {
     public Stream<? extends Arguments> provideArguments(
         ParameterDeclarations parameters, ExtensionContext context) {
       Long replay = Long.getLong("seed");
-      return (replay == null ? seeds() : LongStream.of(replay)).mapToObj(Arguments::of);
+      return (replay == null ? seeds().map(SeedBase::plus) : LongStream.of(replay))
+          .mapToObj(Arguments::of);
     }
 
     private LongStream seeds() {
@@ -49,9 +51,9 @@ public @interface Seeds {
       if (many == null) {
         return LongStream.rangeClosed(1, fixed);
       }
-      return from == null
+      return from == null && !SeedBase.isSet()
           ? LongStream.concat(LongStream.rangeClosed(1, many), LongStream.of(System.nanoTime()))
-          : LongStream.range(from, from + many);
+          : LongStream.iterate(from == null ? 1 : from, seed -> seed + 1).limit(many);
     }
   }
 }

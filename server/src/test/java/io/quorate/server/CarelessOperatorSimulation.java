@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
  */
 class CarelessOperatorSimulation {
   private static final int HISTORIES = Integer.getInteger("quorate.histories", 2_000);
+  private static final long FIRST_SEED =
+      Long.parseLong(System.getProperty("quorate.seed.base", "0"));
   private static final int STEPS = 20;
 
   private static CarelessOperator run(long seed, boolean oldRules) {
@@ -34,7 +36,7 @@ class CarelessOperatorSimulation {
   void noMistakeBreaksAPromise() {
     List<String> failures = new ArrayList<>();
     Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
       CarelessOperator operator = run(seed, /* oldRules= */ false);
       if (!operator.cluster().findings().isEmpty()) {
         failures.add("seed " + seed + " " + operator.cluster().findings() + ": "

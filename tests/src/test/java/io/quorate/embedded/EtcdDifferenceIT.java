@@ -27,6 +27,7 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.mvcc.Event;
 import io.quorate.testing.EtcdProcess;
+import io.quorate.testing.SeedBase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -98,6 +99,7 @@ class EtcdDifferenceIT {
    */
   static Stream<Arguments> seeds() {
     return LongStream.rangeClosed(1, Long.getLong("seeds", 4))
+        .map(SeedBase::plus)
         .boxed()
         .flatMap(
             seed -> Stream.of("default", "port", "login").map(name -> Arguments.of(seed, name)));

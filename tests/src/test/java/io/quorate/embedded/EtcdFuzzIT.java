@@ -28,6 +28,7 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.election.ElectionGrpc;
 import io.quorate.proto.etcd.lock.LockGrpc;
+import io.quorate.testing.SeedBase;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
@@ -113,7 +114,7 @@ class EtcdFuzzIT {
 
   @Test
   void storeSurvivesArbitraryInput() throws Exception {
-    long seed = Long.getLong("fuzz.seed", 1);
+    long seed = Long.getLong("fuzz.seed", SeedBase.plus(1));
     long minutes = Long.getLong("fuzz.minutes", 0);
     int threads = Integer.getInteger("fuzz.threads", 1);
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);

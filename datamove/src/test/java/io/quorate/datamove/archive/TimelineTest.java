@@ -3,6 +3,7 @@ package io.quorate.datamove.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.datamove.archive.Timeline.Span;
+import io.quorate.testing.SeedBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ class TimelineTest {
   /** A revision can be restored exactly if some base reaches it step by step. */
   @Test
   void agreesWithASimpleModel() {
-    for (int seed = 0; seed < 2_000; seed++) {
+    for (long seed = SeedBase.plus(0); seed < SeedBase.plus(2_000); seed++) {
       Random random = new Random(seed);
       List<Long> bases = new ArrayList<>();
       List<Span> spans = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.State;
 import io.quorate.memory.Spool;
+import io.quorate.testing.SeedBase;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,7 +138,7 @@ class InboundStreamTest {
 
   @Test
   void interleavedCallsArriveUnchangedWithAnyFramesAndMemory() {
-    for (int seed = 0; seed < 60; seed++) {
+    for (long seed = SeedBase.plus(0); seed < SeedBase.plus(60); seed++) {
       Random random = new Random(seed);
       long free = random.nextInt(3) * 100_000L;
       RequestMemory memory = memory(free, 1 << 30, TIMEOUT);

@@ -2,6 +2,7 @@ package io.quorate.raft.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.SeedBase;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -135,7 +136,7 @@ class StageLoopTest {
 
   @Test
   void everyGroupHandlesItsEventsOnceAndInOrder() {
-    for (int seed = 0; seed < 200; seed++) {
+    for (long seed = SeedBase.plus(0); seed < SeedBase.plus(200); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<BatchedStage<String, Part>> groups = Stream.generate(
               () -> stage(events -> random.nextInt(4) == 0 ? null : new Part(events)))

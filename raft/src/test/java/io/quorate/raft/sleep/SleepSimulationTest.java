@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
+import io.quorate.testing.SeedBase;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ class SleepSimulationTest {
 
   @Test
   void noFollowerSleepsWithoutItsLeader() {
-    for (int seed = 0; seed < 200; seed++) {
+    for (long seed = SeedBase.plus(0); seed < SeedBase.plus(200); seed++) {
       World world = new World(seed, /* losesWakeUps= */ false);
       world.run(120_000, /* faults= */ true);
       assertThat(world.longestOrphanSleep).as("seed %d", seed).isLessThan(WAKE_WITHIN);
@@ -74,7 +75,7 @@ class SleepSimulationTest {
     long longestOrphanSleep;
     long sleepSteps;
 
-    World(int seed, boolean losesWakeUps) {
+    World(long seed, boolean losesWakeUps) {
       this.random = new SplittableRandom(seed);
       this.losesWakeUps = losesWakeUps;
       STORES.forEach(store -> nodes.put(store, new Node(this, store)));

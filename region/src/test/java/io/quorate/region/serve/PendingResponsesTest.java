@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PendingResponsesTest {
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(4)
   void eachRequestReceivesOneResponse(long seed) {
     Random random = new Random(seed);
     PendingResponses pending = new PendingResponses(Runnable::run);

@@ -7,6 +7,7 @@ import io.quorate.model.Bytes;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.cache.NewestCache;
 import io.quorate.region.storage.format.Head;
+import io.quorate.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,8 +19,6 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class NewestCacheTest {
   private static final int[] LENGTHS = {0, 1, 64, 65, 300, 300, 300};
@@ -43,8 +42,7 @@ final class NewestCacheTest {
   /**
    * A cached version is always the newest one, whatever was written, omitted or filled in before.
    */
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Seeds(8)
   void knowsTheNewestOrNothing(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     NewestCache cache = new NewestCache(1 << 20);

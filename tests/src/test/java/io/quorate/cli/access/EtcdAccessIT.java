@@ -15,6 +15,7 @@ import io.quorate.proto.ListStoresRequest;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.testing.EtcdProcess;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.SeedBase;
 import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -70,11 +71,11 @@ class EtcdAccessIT {
   private final Map<Path, Process> running = new LinkedHashMap<>();
 
   static LongStream servers() {
-    return seeds(System.getProperty("quorate.access.servers", "4"));
+    return seeds(System.getProperty("quorate.access.servers", Long.toString(SeedBase.plus(4))));
   }
 
   static LongStream processes() {
-    return seeds(System.getProperty("quorate.access.processes", "1"));
+    return seeds(System.getProperty("quorate.access.processes", Long.toString(SeedBase.plus(1))));
   }
 
   private static LongStream seeds(String ranges) {

@@ -12,6 +12,7 @@ import io.quorate.concurrent.TokenBucket;
 import io.quorate.testing.EtcdProcess;
 import io.quorate.testing.FreeBase;
 import io.quorate.testing.RawHttp;
+import io.quorate.testing.SeedBase;
 import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,7 +125,7 @@ class AnyRequestIT {
 
   private void run(ServerPair servers, boolean grpcOnly) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong(PROPERTY + "seconds", 60));
-    long seed = Long.getLong(PROPERTY + "seed", 1);
+    long seed = Long.getLong(PROPERTY + "seed", SeedBase.plus(1));
     do {
       DrawnCalls calls = new DrawnCalls(seed, servers.reset(), grpcOnly);
       for (int step = 0; step < CALLS_OF_ROUND && servers.canContinue() && !isOver(end); step++) {

@@ -13,6 +13,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import io.quorate.soak.local.LocalClusterHost;
+import io.quorate.testing.SeedBase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,7 +149,7 @@ final class CompactionScenario implements AutoCloseable {
       writers.add(writer);
       writer.start();
     }
-    Random random = new Random(Long.getLong("seed", 7));
+    Random random = new Random(Long.getLong("seed", SeedBase.plus(7)));
     try {
       for (int cycle = 0; cycle < CYCLES; cycle++) {
         long before = written.get();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Quorate;
 import io.quorate.soak.member.Machines;
 import io.quorate.testing.FreeBase;
+import io.quorate.testing.SeedBase;
 import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,9 +47,9 @@ class OperatorSoakIT {
   void operatorTakesEveryStepWithoutALostWrite() {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
-    String line =
-        "soak --servers --operator --rounds=1 --mistakes=1 --seed=1 --regions=3 --down=1s --recovery=2m --max-pause=30s --base-port="
-            + FreeBase.port(10 * Machines.ADDRESSES) + " --dir=" + directory;
+    String line = "soak --servers --operator --rounds=1 --mistakes=1 --seed=" + SeedBase.plus(1)
+        + " --regions=3 --down=1s --recovery=2m --max-pause=30s --base-port="
+        + FreeBase.port(10 * Machines.ADDRESSES) + " --dir=" + directory;
 
     assertThat(Quorate.execute(out, out, line.split(" ", -1))).as("%s", text).isZero();
     assertThat(text.toString()).contains("add=1", "move=1", "remove=1", "replace=1", "restart=1");

@@ -2,6 +2,7 @@ package io.quorate.region.command.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testing.SeedBase;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,7 +20,7 @@ final class TransactionProperties {
     long seeds = only == null ? Long.getLong("seeds", 500) : 1;
     long committed = 0;
     for (long i = 0; i < seeds; i++) {
-      committed += run(only == null ? i : only);
+      committed += run(only == null ? SeedBase.plus(i) : only);
     }
     if (only == null) {
       assertThat(committed).as("transactions that made it").isGreaterThan(seeds);
