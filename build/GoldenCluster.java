@@ -7,7 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.KeyRange;
-import java.io.IOException;
+import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,13 +18,14 @@ import java.util.List;
  * Fills the directories of a store and a placement driver, and ends without closing them. Run by build/golden-cluster.
  */
 final class GoldenCluster {
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws Exception {
     Path directory = Path.of(args[0]);
     EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).splitKeys("m").dataDir(directory).start();
     QuorateClient client = cluster.client();
     BlockingClient kv = client.blocking();
-    // The creation waits for the feature level, so that all writes have its formats.
+    // The creation waits for the feature level.
     client.namespaces().create("shop").join();
+    awaitStoredCounters(cluster);
     try (QuorateClient shop = client.namespace("shop")) {
       shop.leases().grant(4_000, 71).join();
       shop.blocking().put(utf8("a"), utf8("blob".repeat(5_000)), PutOptions.DEFAULT.withLease(71));
@@ -68,5 +69,18 @@ final class GoldenCluster {
     }
     Files.write(directory.resolve("history.txt"), lines);
     Runtime.getRuntime().halt(0);
+  }
+
+  /** A store begins with the formats of its level some time after its start. Its counters are the last to be written. */
+  @SuppressWarnings("deprecation")
+  private static void awaitStoredCounters(EmbeddedCluster cluster) throws Exception {
+    var engine = cluster.store(1).orElseThrow().engine();
+    var database = engine.database();
+    for (var region : engine.regions()) {
+      byte[] key = RegionMeta.key(RegionMeta.WRITTEN, region.descriptor().id());
+      while (database.db().get(database.family("meta"), key) == null) {
+        Thread.sleep(10);
+      }
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.client.BulkImport;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.region.storage.format.RegionMeta;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import java.util.List;
 
 /**
  * Writes times to live, counters, appends, imports, a lease and a user into a cluster, and copies it as a backup and as a
- * snapshot. Ends without closing the cluster. Run by build/golden-features. Uses only the API of release 741beee4.
+ * snapshot. Ends without closing the cluster. Run by build/golden-features. Needs release 0.6 or later.
  */
 final class GoldenFeatures {
   public static void main(String[] args) throws Exception {
@@ -26,6 +27,7 @@ final class GoldenFeatures {
     EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(1).splitKeys("m").clusterKey(ClusterKey.read(key)).dataDir(Path.of(args[0])).start();
     QuorateClient client = cluster.client();
+    awaitStoredCounters(cluster);
     write(client, "flushed/");
     // After a restart the writes above are in table files, and those below only in logs.
     cluster.stopStore(1);
@@ -74,5 +76,18 @@ final class GoldenFeatures {
       throw new IllegalStateException("quorate " + line + " failed");
     }
     return out.toString();
+  }
+
+  /** A store begins with the formats of its level some time after its start. Its counters are the last to be written. */
+  @SuppressWarnings("deprecation")
+  private static void awaitStoredCounters(EmbeddedCluster cluster) throws Exception {
+    var engine = cluster.store(1).orElseThrow().engine();
+    var database = engine.database();
+    for (var region : engine.regions()) {
+      byte[] key = RegionMeta.key(RegionMeta.WRITTEN, region.descriptor().id());
+      while (database.db().get(database.family("meta"), key) == null) {
+        Thread.sleep(10);
+      }
+    }
   }
 }
