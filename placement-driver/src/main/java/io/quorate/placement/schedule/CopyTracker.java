@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 
@@ -19,10 +18,10 @@ import java.util.function.ToLongBiFunction;
  */
 public final class CopyTracker {
   /** The rate is measured anew after this time without a copy. */
-  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long REST_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** A rate needs a few heartbeats. */
-  private static final long MEASURED_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long MEASURED_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** The remaining copies of one operator. The first one is running. */
   private static final class Copies {
