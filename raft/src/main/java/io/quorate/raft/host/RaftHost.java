@@ -343,6 +343,24 @@ public final class RaftHost implements AutoCloseable {
     return downloads;
   }
 
+  /**
+   * Cancels the snapshot download of a group that is about to be recovered, unless its sender still
+   * leads. The snapshot may contain entries that the recovery gives up.
+   *
+   * @hidden
+   */
+  public void cancelDownload(GroupId group) {
+    Optional.ofNullable(groups.get(group.value()))
+        .ifPresent(running -> running
+            .snapshots()
+            .gate()
+            .cancelUnlessFrom(running
+                .leadership()
+                .leader()
+                .filter(leader -> !running.elections().suspects(leader))
+                .map(ReplicaId::store)));
+  }
+
   private void truncateLogs() {
     ranges.expire();
     Map<Long, List<TruncationBound>> messages = new HashMap<>();

@@ -10,6 +10,7 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.PlacementCommand;
+import io.quorate.raft.GroupId;
 import io.quorate.raft.MembershipChange;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
@@ -92,13 +93,18 @@ public final class PlacementCommandLoop implements AutoCloseable {
         case SPLIT -> split(order.getSplit());
         case CHECK -> check(order.getCheck());
         case MERGE -> merge(order.getMerge());
-        case REPORT -> recovery.report(order.getReport());
+        case REPORT -> report(order.getReport());
         case RECOVER -> recovery.recover(order.getRecover());
         case KIND_NOT_SET -> LOG.warn("PD sent a command that this version does not support");
       }
     } catch (IllegalArgumentException | IllegalStateException e) {
       LOG.warn("PD command rejected: cause={}", e.getMessage());
     }
+  }
+
+  private void report(PlacementCommand.ReportReplicas order) {
+    order.getRegionIdsList().forEach(region -> engine.raft().cancelDownload(new GroupId(region)));
+    recovery.report(order);
   }
 
   private void create(PlacementCommand.CreateRegion order) {

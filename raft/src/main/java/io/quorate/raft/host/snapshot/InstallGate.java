@@ -82,4 +82,12 @@ public final class InstallGate {
     stopped = true;
     Optional.ofNullable(running).ifPresent(download -> download.cancel("the replica is stopping"));
   }
+
+  /** Cancels the running download, unless it comes from the store of this leader. */
+  public void cancelUnlessFrom(Optional<Long> leader) {
+    Optional.ofNullable(running)
+        .filter(download -> !leader.equals(Optional.of(download.address().store())))
+        .ifPresent(download ->
+            download.cancel("its sender no longer leads, and the group may be recovered"));
+  }
 }

@@ -327,7 +327,7 @@ class ChunkedTransferTest {
   }
 
   @Test
-  void olderSenderIsNotAskedToContinue() throws IOException {
+  void downloadFromAnOlderBuildDoesNotContinue() throws IOException {
     RangeSnapshotTransfer transfer = transfer(LONG, LONG);
     List<SnapshotPiece> whole = fetch(transfer, offer(transfer), true, () -> {}).pieces;
     SnapshotPiece.Builder head = whole.get(0).toBuilder();

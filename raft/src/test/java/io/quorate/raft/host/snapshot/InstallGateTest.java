@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,20 @@ class InstallGateTest {
     gate.admitsAppend(2, 0);
 
     assertThatThrownBy(download::requireActive).hasMessageContaining("sends nothing");
+  }
+
+  @Test
+  void laterOffersAreAdmittedAfterACancellationButNotAfterAStop() {
+    gate.cancelUnlessFrom(Optional.of(1L));
+    download.requireActive();
+    gate.cancelUnlessFrom(Optional.empty());
+    assertThatThrownBy(download::awaitRetry).hasMessageContaining("no longer leads");
+    open.run();
+    gate.admit(offer(2, 1, 90), 0).orElseThrow().run();
+
+    gate.stop();
+
+    assertThat(gate.admit(offer(2, 1, 90), 0)).isEmpty();
   }
 
   @Test
