@@ -78,8 +78,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses requests because their memory is used up"
-          action: "Find large ranges and transactions of your clients, or raise the option memory (docs/sizing.md#memory)."
+          summary: "{{ $labels.instance }} keeps refusing memory for {{ $labels.part }}"
+          action: "Find the namespace that holds it in quorate_namespace_memory_bytes, or raise the option memory (docs/sizing.md#memory)."
       - alert: QuorateOldLocks
         expr: quorate_transaction_lock_age_oldest_milliseconds > 60000
         for: 5m

@@ -104,6 +104,7 @@ public final class EtcdGateway implements AutoCloseable {
     this.requestMemory = context.memory();
     this.context = context;
     this.leader = new LeaderProbe(client);
+    leader.repeat("check of refused memory", () -> requestMemory.checkRefusals(System.nanoTime()));
     this.selector = new NamespaceSelector(client.placement());
     this.router = new NamespaceRouter(client, this::servicesOf);
     this.ofDefault = servicesOf(NamespaceKeys.DEFAULT, client);

@@ -125,6 +125,14 @@ final class Problems {
           why);
     }
     addDisk(id, store.getStats());
+    for (String account : store.getStats().getRequests().getRefusingAccountsList()) {
+      // One client can cause this, so it must not block an upgrade or a restart.
+      found.add(new Problem(
+          Severity.WARNING,
+          name + " keeps refusing memory for " + account + ": reduce the load, or raise --memory",
+          why,
+          /* early= */ true));
+    }
   }
 
   private void addClosedClientPort(StoreStatus store) {

@@ -104,6 +104,20 @@ class ClusterHealthTest {
   }
 
   @Test
+  void anAccountThatKeepsRefusingIsNamed() {
+    servers(3);
+    region(1, 2, 3);
+    store(2).getStatsBuilder().getRequestsBuilder().addRefusingAccounts("region watches");
+
+    assertThat(health().problems())
+        .singleElement()
+        .matches(Problem::early)
+        .extracting(Problem::message)
+        .asString()
+        .startsWith("store 2 keeps refusing memory for region watches");
+  }
+
+  @Test
   void zoneMayFailIfNoMajorityNeedsIt() {
     servers(4);
     cluster.removePlacementMembers(3);

@@ -200,7 +200,10 @@ public record MemoryBudget(
 
   /** Returns the part of a heap that watches, leases and locks share. */
   public static long stateBytes(long heap) {
-    return shared(heap) / 8 * 3;
+    // The least heap is divided completely. Larger ones have a remainder, which makes up for a part
+    // of the survivor space that the JVM does not count as heap.
+    long remainder = Math.max(0, shared(heap) - 64 * MB) / 32;
+    return shared(heap) / 8 * 3 + Math.min(remainder, 3 * MB);
   }
 
   /**

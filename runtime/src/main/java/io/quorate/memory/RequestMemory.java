@@ -3,8 +3,10 @@ package io.quorate.memory;
 import io.quorate.admission.FairShare;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The accounts of one process, by kind, namespace and client. Each {@link Part} has a fixed share,
@@ -19,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * itself. The kinds of {@link State} share one limit. Thread-safe.
  */
 public final class RequestMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(RequestMemory.class);
+
   /** No setting admits a larger request. */
   public static final int MAX_REQUEST_BYTES = 16 << 20;
 
@@ -131,6 +137,8 @@ public final class RequestMemory {
   private final Duration timeout;
   private final Spool spool;
   private final MemoryPool state;
+  private final MemoryPool watchRoutes;
+  private final Map<MemoryPool, RefusalTracker> refusals = new HashMap<>();
   private final Map<Part, MemoryPool> pools = new EnumMap<>(Part.class);
   private final Map<State, MemoryPool> states = new EnumMap<>(State.class);
   private final Map<Integer, RequestMemory> shares = new ConcurrentHashMap<>();
@@ -178,6 +186,7 @@ public final class RequestMemory {
     this.spool = spool;
     this.state =
         new MemoryPool("state", Math.max(LEAST_BYTES, MemoryBudget.stateBytes(heap)), timeout);
+    this.watchRoutes = new MemoryPool("watch routes", state.limit() / 3, timeout);
     divideState(heap);
     for (Part part : Part.values()) {
       long share = bytes / 100 * part.percent;
@@ -198,7 +207,7 @@ public final class RequestMemory {
         besideLocks.child("watches and leases", besideLocks.limit() - eighth / 4 * 3);
     MemoryPool watches = lasting.child("watches", lasting.limit() - eighth / 4);
     // A watch of etcd's API is confirmed first, and then needs half as much again for its region's
-    // watch. Without that memory it would stay silent.
+    // watch. Without that memory it would be cancelled.
     long etcdWatches = watches.limit() / 32 * 21;
 
     for (State kind : State.values()) {
@@ -225,6 +234,7 @@ public final class RequestMemory {
     this.timeout = whole.timeout;
     this.spool = whole.spool.share();
     this.state = whole.state;
+    this.watchRoutes = whole.watchRoutes.lastingShare();
     whole.pools.forEach((part, pool) -> pools.put(part, pool.share()));
     whole.states.forEach((kind, pool) -> states.put(
         kind,
@@ -337,6 +347,37 @@ public final class RequestMemory {
     return state;
   }
 
+  /** Returns the account for what a gateway keeps for each further region of a watch. */
+  public MemoryPool watchRoutes() {
+    return watchRoutes;
+  }
+
+  /**
+   * Returns the names of the accounts that keep refusing, and logs when that begins and ends. Must
+   * be called at least once a second.
+   */
+  public synchronized List<String> checkRefusals(long nowNanos) {
+    List<String> refusing = new ArrayList<>();
+    for (MemoryPool pool : pools()) {
+      RefusalTracker tracker = refusals.computeIfAbsent(pool, any -> new RefusalTracker());
+      boolean before = tracker.keepsRefusing();
+      tracker.record(pool.refusals(), nowNanos);
+      if (tracker.keepsRefusing()) {
+        refusing.add(pool.name());
+        if (!before) {
+          LOG.warn(
+              "account=\"{}\" keeps refusing memory, used={} limit={}; reduce the load or raise --memory",
+              pool.name(),
+              pool.used(),
+              pool.limit());
+        }
+      } else if (before) {
+        LOG.info("account=\"{}\" no longer keeps refusing memory", pool.name());
+      }
+    }
+    return refusing;
+  }
+
   /** Returns what the namespaces hold now, the largest first. */
   public List<Holding> holdings() {
     List<MemoryPool> accounts = pools();
@@ -363,9 +404,11 @@ public final class RequestMemory {
     }
   }
 
-  /** Returns the pools of all parts and states. */
+  /** Returns all accounts. */
   public List<MemoryPool> pools() {
-    return Stream.concat(pools.values().stream(), states.values().stream()).toList();
+    return Stream.of(pools.values(), states.values(), List.of(watchRoutes))
+        .flatMap(Collection::stream)
+        .toList();
   }
 
   public MemoryPool pool(Part part) {

@@ -28,6 +28,33 @@ class RequestMemoryTest {
     return granted;
   }
 
+  /** The launcher's collector reports 210 of the 228 MiB that a total of 704 MiB gives. */
+  @Test
+  void theUsableHeapOf704MebibytesHolds25000WatchesOfShortKeys() {
+    long heap = 210 * MB;
+    RequestMemory usable = new RequestMemory(
+        MemoryBudget.requestBytes(heap), Duration.ZERO, Spool.temporary(), Long.MAX_VALUE, heap);
+
+    assertThat(usable.pool(State.ETCD_WATCHES).tryReserve(25_000 * (1_536 + 30)))
+        .isTrue();
+    assertThat(usable.pool(State.REGION_WATCHES).tryReserve(25_000 * (768 + 31)))
+        .isTrue();
+  }
+
+  @Test
+  void anAccountKeepsRefusingFromItsThirdSecondWithRefusalsForAMinute() {
+    MemoryPool ofTenant = memory.of(1).pool(State.REGION_WATCHES);
+    for (long millis : new long[] {0, 300, 600, 5_000}) {
+      fill(ofTenant);
+      assertThat(memory.checkRefusals(millis * 1_000_000)).isEmpty();
+    }
+    fill(ofTenant);
+    assertThat(memory.checkRefusals(Duration.ofSeconds(9).toNanos()))
+        .containsExactly("region watches");
+    assertThat(memory.checkRefusals(Duration.ofSeconds(60).toNanos())).hasSize(1);
+    assertThat(memory.checkRefusals(Duration.ofSeconds(61).toNanos())).isEmpty();
+  }
+
   @Test
   void allKindsOfStateTogetherStayWithinTheirLimitAndEachGetsSome() {
     long ofEtcd = fill(memory.pool(State.ETCD_WATCHES));

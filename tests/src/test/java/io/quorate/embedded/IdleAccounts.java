@@ -3,7 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.State;
 import java.util.Set;
 
@@ -17,7 +17,7 @@ final class IdleAccounts {
   static void assertEmpty(MeterRegistry meters) {
     Set<String> ofClients = Set.of(State.CONNECTIONS.label(), State.OPEN_CALLS.label());
     assertThat(meters.find("quorate.request.memory.used").gauges())
-        .hasSize(Part.values().length + State.values().length)
+        .hasSize(RequestMemory.ofHeap().pools().size())
         .filteredOn(gauge -> !State.REPLICAS.label().equals(gauge.getId().getTag("part")))
         .allSatisfy(gauge -> assertThat(gauge.value())
             .as("%s", gauge.getId())

@@ -38,6 +38,9 @@ final class Delivery {
   @GuardedBy("this")
   private @Nullable Throwable cause;
 
+  @GuardedBy("this")
+  private long added;
+
   private volatile long delivered;
 
   /**
@@ -61,7 +64,13 @@ final class Delivery {
     return delivered;
   }
 
-  void begin(long revision) {
+  /** Returns the revision up to which all events were delivered or are queued. */
+  synchronized long added() {
+    return added;
+  }
+
+  synchronized void begin(long revision) {
+    added = revision;
     delivered = revision;
   }
 
@@ -72,6 +81,7 @@ final class Delivery {
         bytes -= queue.removeLast().bytes();
       }
       queue.add(new Item(update, size));
+      added = Math.max(added, update.revision());
       bytes += size;
       wake();
     }

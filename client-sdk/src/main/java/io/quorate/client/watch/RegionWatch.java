@@ -8,6 +8,7 @@ import io.quorate.client.route.RoutingTable;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.model.WatchErrors;
 import io.quorate.model.Wire;
 import io.quorate.proto.WatchCreate;
 import io.quorate.proto.WatchResponse;
@@ -45,6 +46,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private Position start;
   private long id;
   private int failures;
+  /** Attempts that found no memory since the last one that succeeded. */
+  private int refusals;
+
   private boolean resolvedRevisionRequested;
   private boolean created;
   /** Set while the store reports one resolved revision for all region watches of the session. */
@@ -142,6 +146,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
             .setAnyReplica(options.anyReplica())
             .setBelowCompacted(options.belowCompacted())
             .setGroup(session.group())
+            .setRank(session.rank())
             .setResumed(start.revision() > session.start()),
         this);
   }
@@ -160,6 +165,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       failed(WatchSession.failure(response));
     } else {
       created |= response.getCreated();
+      refusals = 0;
       if (response.getGrouped()) {
         joinGroup();
       }
@@ -198,9 +204,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   }
 
   @Override
-  public void broken(String reason) {
+  public void broken(Failure failure) {
     if (phase == Phase.LISTENING) {
-      failed(new Failure.Broken(/* sent= */ true, reason));
+      failed(failure);
     }
   }
 
@@ -311,6 +317,12 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     forgetStream();
     phase = Phase.SEEKING;
     int ownGeneration = ++generation;
+    if (failure instanceof Failure.Answered refusal
+        && WatchErrors.isNoMemory(refusal.error())
+        && ++refusals >= session.refusalsMax()) {
+      session.endWithoutMemory(refusal.error().message());
+      return;
+    }
     learn(failure);
     failures++;
     Decision decision = client

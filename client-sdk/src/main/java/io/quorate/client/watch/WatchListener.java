@@ -18,7 +18,9 @@ public interface WatchListener {
    * method. By default it logs a warning, unless the client was closed.
    *
    * @param cause {@link io.quorate.client.RefusedException} with code COMPACTED and the compacted
-   *     revision if the next events are no longer available; otherwise another permanent error
+   *     revision if the next events are no longer available; a busy
+   *     {@link io.quorate.client.UnavailableException} if a store has no memory for the watch,
+   *     which can resume after {@link Watch#revision}; otherwise another permanent error
    */
   default void onEnd(Throwable cause) {
     if (!(cause instanceof ClientClosedException)) {

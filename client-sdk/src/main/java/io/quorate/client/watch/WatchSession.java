@@ -6,7 +6,9 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.retry.Failure;
 import io.quorate.concurrent.Futures;
+import io.quorate.memory.PreemptiveAccount;
 import io.quorate.model.KeyRange;
+import io.quorate.model.WatchErrors;
 import io.quorate.model.Wire;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
@@ -16,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +29,19 @@ import org.jspecify.annotations.Nullable;
  * delivers them. Owned by {@link WatchClient}. Confined to its loop, except for the methods of
  * {@link Watch}.
  */
-final class WatchSession implements Watch {
+final class WatchSession extends PreemptiveAccount.Holder implements Watch {
   /** Size from which on revisions are divided with {@link WatchOptions#fragments}. */
   private static final long FRAGMENT_BYTES = 1 << 20;
+
+  /** Estimated heap of a region watch. Its keys belong to the routing table. */
+  private static final int ROUTE_BYTES = 512;
+
+  private static final AtomicLong LAST_RANK = new AtomicLong();
 
   private static final AtomicLong NUMBERS = new AtomicLong();
 
   private final long number = NUMBERS.incrementAndGet();
+  private final Optional<PreemptiveAccount> routeMemory;
   private final WatchClient client;
   private final KeyRange range;
   private final WatchOptions options;
@@ -63,6 +73,10 @@ final class WatchSession implements Watch {
       WatchOptions options,
       WatchListener listener,
       long demand) {
+    super(rankFor(listener));
+    this.routeMemory = listener instanceof NonBlockingListener ofGateway
+        ? ofGateway.routeMemory()
+        : Optional.empty();
     this.client = client;
     this.range = range;
     this.options = options;
@@ -78,6 +92,20 @@ final class WatchSession implements Watch {
         listener,
         demand,
         () -> client.onLoop(() -> client.touch(this)));
+  }
+
+  /**
+   * Returns the rank of a new watch. All stores must order the watches of all clients alike, so it
+   * follows the wall clock. A wrong clock changes only which watch ends first.
+   */
+  private static long rankFor(WatchListener listener) {
+    if (listener instanceof NonBlockingListener ofGateway
+        && ofGateway.predecessor().orElse(null) instanceof WatchSession predecessor) {
+      return predecessor.rank();
+    }
+    return LAST_RANK.accumulateAndGet(
+        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+        (last, now) -> Math.max(last + 1, now));
   }
 
   WatchOptions options() {
@@ -183,8 +211,16 @@ final class WatchSession implements Watch {
     return created;
   }
 
-  /** Replaces a region watch whose range is now in several regions by one for each region. */
+  /**
+   * Replaces a region watch whose range is now in several regions by one for each region. Returns
+   * none, and ends the watch, if there is no memory for them.
+   */
   List<RegionWatch> replace(RegionWatch regionWatch, List<KeyRange> pieces) {
+    if (routeMemory.isPresent()
+        && !routeMemory.get().tryReserve(this, ROUTE_BYTES * (pieces.size() - 1L))) {
+      endWithoutMemory(WatchErrors.NO_MEMORY);
+      return List.of();
+    }
     regionWatches.remove(regionWatch.part());
     List<RegionWatch> fresh = new ArrayList<>(pieces.size());
     for (WatchMerge.Part part : merge().replace(regionWatch.part(), pieces)) {
@@ -220,6 +256,32 @@ final class WatchSession implements Watch {
     // A group of one would only take memory. The only part is never joined by another, but
     // replaced.
     return options.immediate() || regionWatches.size() <= 1 ? 0 : number;
+  }
+
+  /**
+   * Returns how often in a row a region may find no memory; the attempts are a second apart. A
+   * watch that holds other regions meanwhile ends sooner, so that those that it has preempted
+   * continue.
+   */
+  int refusalsMax() {
+    return regionWatches.size() > 1 ? 3 : 5;
+  }
+
+  @Override
+  protected void onPreempted() {
+    client.onLoop(() -> endWithoutMemory(WatchErrors.NO_MEMORY));
+  }
+
+  /** Delivers what is complete, and ends the watch with the revision at which it can resume. */
+  void endWithoutMemory(String reason) {
+    long frontier = merge().frontier();
+    deliver(merge().release(Long.MAX_VALUE), frontier);
+    if (!options.immediate() && frontier > delivery.added()) {
+      // The last event of an idle watch may be compacted.
+      delivery.add(new WatchUpdate(List.of(), frontier), EventDecoder.EVENT_OVERHEAD);
+    }
+    end(new UnavailableException(
+        reason + "; watch again from revision " + (delivery.added() + 1), /* busy= */ true));
   }
 
   void refused(Refusal refusal) {
@@ -328,6 +390,7 @@ final class WatchSession implements Watch {
     ended = true;
     regionWatches.values().forEach(RegionWatch::leave);
     regionWatches.clear();
+    routeMemory.ifPresent(account -> account.release(this));
     client.forget(this, counted);
     reportEnd(cause);
   }

@@ -4,9 +4,11 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.client.retry.Failure;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.memory.ShrinkingMap;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.model.WatchErrors;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.GroupProgress;
 import io.quorate.proto.WatchCreate;
@@ -35,7 +37,7 @@ final class WatchStream {
      */
     void onGroupResolved(Group group, long revision);
 
-    void broken(String reason);
+    void broken(Failure failure);
   }
 
   /**
@@ -67,7 +69,7 @@ final class WatchStream {
   private final Map<Long, ResponseHandler> responseHandlers = new ShrinkingMap<>();
   private final Map<Long, Group> groups = new ShrinkingMap<>();
   private final Map<Long, Long> groupOfWatch = new ShrinkingMap<>();
-  private WatchRequest.Builder pendingRequests = WatchRequest.newBuilder();
+  private final PendingRequests pendingRequests = new PendingRequests();
   private @Nullable ClientCall<WatchRequest, WatchResponseBatch> call;
   private int generation;
   private boolean envelopeSent;
@@ -102,7 +104,7 @@ final class WatchStream {
           .put(id, responseHandler);
       groupOfWatch.put(id, create.getGroup());
     }
-    pendingRequests.addCreates(create.setWatchId(id));
+    pendingRequests.create(create.setWatchId(id).build());
     flushLater();
     return id;
   }
@@ -116,14 +118,14 @@ final class WatchStream {
   /** Ends a region watch. Its handler receives nothing more. */
   void cancel(long id) {
     if (remove(id) != null) {
-      pendingRequests.addCancels(id);
+      pendingRequests.cancel(id);
       flushLater();
     }
   }
 
   /** Requests the resolved revision of a region watch. */
   void requestResolvedRevision(long id) {
-    pendingRequests.addProgress(id);
+    pendingRequests.progress(id);
     flushLater();
   }
 
@@ -141,8 +143,8 @@ final class WatchStream {
     }
     if (group.requestedBy == 0) {
       group.requestedBy = id;
-      pendingRequests.addGroupProgress(
-          GroupProgress.newBuilder().setGroup(number).setRevision(revision));
+      pendingRequests.progress(
+          GroupProgress.newBuilder().setGroup(number).setRevision(revision).build());
       flushLater();
     }
     return true;
@@ -193,11 +195,7 @@ final class WatchStream {
 
   private void flush() {
     flushing = false;
-    if (pendingRequests.getCreatesCount()
-            + pendingRequests.getCancelsCount()
-            + pendingRequests.getProgressCount()
-            + pendingRequests.getGroupProgressCount()
-        == 0) {
+    if (pendingRequests.isEmpty()) {
       return;
     }
     ClientCall<WatchRequest, WatchResponseBatch> current = call;
@@ -208,14 +206,13 @@ final class WatchStream {
       }
       current = open();
     }
-    if (current.isReady()) {
+    while (current.isReady() && !pendingRequests.isEmpty()) {
+      WatchRequest.Builder message = pendingRequests.take();
       if (!envelopeSent) {
         envelopeSent = true;
-        pendingRequests.setEnvelope(envelope);
+        message.setEnvelope(envelope);
       }
-      WatchRequest message = pendingRequests.build();
-      pendingRequests = WatchRequest.newBuilder();
-      current.sendMessage(message);
+      current.sendMessage(message.build());
     }
   }
 
@@ -234,18 +231,24 @@ final class WatchStream {
     generation++;
     ClientCall<WatchRequest, WatchResponseBatch> old = call;
     call = null;
-    pendingRequests = WatchRequest.newBuilder();
+    pendingRequests.clear();
     if (old != null) {
       old.cancel(reason, null);
     }
   }
 
-  private void broken(String reason) {
+  private void broken(Status status) {
+    String description = status.getDescription();
+    String reason = status.getCode() + (description == null ? "" : " " + description);
     end(reason);
     List<ResponseHandler> handlers = List.copyOf(responseHandlers.values());
     removeAll();
     String message = "store " + store.id() + " at " + store.clientAddress() + ": " + reason;
-    handlers.forEach(responseHandler -> responseHandler.broken(message));
+    // A store that has no room for the stream has none for its watches.
+    Failure failure = status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        ? new Failure.Answered(WatchErrors.noMemory(message))
+        : new Failure.Broken(/* sent= */ true, message);
+    handlers.forEach(responseHandler -> responseHandler.broken(failure));
     afterMessage.run();
   }
 
@@ -289,8 +292,7 @@ final class WatchStream {
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (ownGeneration == generation) {
-        String description = status.getDescription();
-        broken(status.getCode() + (description == null ? "" : " " + description));
+        broken(status);
       }
     }
   }

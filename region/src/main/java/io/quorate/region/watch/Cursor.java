@@ -1,6 +1,7 @@
 package io.quorate.region.watch;
 
 import io.quorate.memory.MemoryPool;
+import io.quorate.memory.PreemptiveAccount;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.storage.ChangeRevision;
 import java.util.ArrayDeque;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * changes in its queue. If the queue exceeds its limit, it is dropped and the watcher lags again.
  * Guarded by the monitor of its {@link WatchHub}, except for members marked as thread-safe.
  */
-final class Cursor {
+final class Cursor extends PreemptiveAccount.Holder {
   /** Source of the next events. */
   enum State {
     /** Reads from disk when it is served next. */
@@ -50,7 +51,13 @@ final class Cursor {
   private @Nullable WatchResponse last;
 
   Cursor(
-      WatchSpec spec, int startSub, WatchConnection connection, long maxBytes, MemoryPool memory) {
+      WatchSpec spec,
+      int startSub,
+      long rank,
+      WatchConnection connection,
+      long maxBytes,
+      MemoryPool memory) {
+    super(rank);
     this.spec = spec;
     this.connection = connection;
     this.maxBytes = maxBytes;
@@ -58,6 +65,12 @@ final class Cursor {
     this.sentUpTo = startSub == 0
         ? ChangeRevision.endOf(spec.start() - 1)
         : new ChangeRevision(spec.start(), startSub - 1);
+  }
+
+  /** Thread-safe. */
+  @Override
+  protected void onPreempted() {
+    connection.onPreempted(this);
   }
 
   WatchSpec spec() {

@@ -1,9 +1,10 @@
 package io.quorate.region.watch;
 
 import io.quorate.memory.MemoryPool;
+import io.quorate.memory.PreemptiveAccount;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
-import io.quorate.model.Wire;
+import io.quorate.model.WatchErrors;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.proto.GroupProgress;
 import io.quorate.proto.Refusal;
@@ -40,7 +41,7 @@ public final class WatchConnection {
   private final Executor threads;
   private final LongSupplier compacted;
   private final Consumer<WatchRegistration> router;
-  private final MemoryPool watchMemory;
+  private final PreemptiveAccount watchMemory;
   private final MemoryPool eventMemory;
   /** Unlike a hash table, it keeps no memory for watches that have ended. */
   private final Map<Long, Cursor> cursors = new ConcurrentSkipListMap<>();
@@ -55,6 +56,7 @@ public final class WatchConnection {
   WatchConnection(
       WatchLimits limits,
       MemoryPool events,
+      PreemptiveAccount watchMemory,
       WatchSink sink,
       Executor threads,
       LongSupplier compacted,
@@ -66,7 +68,7 @@ public final class WatchConnection {
     this.compacted = compacted;
     this.router = router;
     this.eventMemory = events.child(events.name(), limits.connectionBytes());
-    this.watchMemory = sink.watchMemory();
+    this.watchMemory = watchMemory;
     this.finalResponses = new FinalResponseQueue(sink.responseMemory());
   }
 
@@ -87,24 +89,44 @@ public final class WatchConnection {
    * @param startSub earlier events of the first revision are not read from disk
    */
   public void create(WatchSpec spec, int startSub, RegionId region, long epochVersion) {
-    Cursor cursor = new Cursor(spec, startSub, this, limits.watcherBytes(), eventMemory);
+    create(spec, startSub, /* rank= */ 0, region, epochVersion);
+  }
+
+  /**
+   * Starts a watch that may take the memory of newer ones in its namespace.
+   *
+   * @param rank lower for an older watch; 0 if the client sends none
+   */
+  public void create(WatchSpec spec, int startSub, long rank, RegionId region, long epochVersion) {
+    Cursor cursor = new Cursor(spec, startSub, rank, this, limits.watcherBytes(), eventMemory);
     if (spec.id() == 0 || spec.range().isEmpty() || spec.start() < 1) {
       sendFinal(refused(
           spec.id(),
           "a watch needs an id, a range that is not empty and a start revision above 0"));
-    } else if (cursors.size() >= limits.watches() || !watchMemory.tryReserve(heapBytes(spec))) {
-      sendFinal(WatchResponse.newBuilder()
-          .setWatchId(spec.id())
-          .setMoved(Wire.error(new RegionError.ServerBusy(
-              1000,
-              "the connection has " + limits.watches()
-                  + " watches, or the memory for watches is in use")))
-          .build());
+    } else if (cursors.size() >= limits.watches()) {
+      sendNoMemory(spec, rank, "the connection has " + limits.watches() + " watches");
     } else if (cursors.putIfAbsent(spec.id(), cursor) != null) {
-      watchMemory.release(heapBytes(spec));
       sendFinal(refused(spec.id(), "watch " + spec.id() + " already exists on this stream"));
-    } else {
+    } else if (watchMemory.tryReserve(cursor, heapBytes(spec))) {
       router.accept(new WatchRegistration(this, cursor, region, epochVersion));
+    } else if (remove(cursor)) {
+      sendNoMemory(spec, rank, "close watches, or raise --memory");
+    }
+  }
+
+  private void sendNoMemory(WatchSpec spec, long rank, String detail) {
+    RegionError error = WatchErrors.noMemory(detail);
+    // A client without ranks would keep its other regions while it retries this one for ever.
+    sendFinal(
+        rank == 0 && groups.isMember(spec.id())
+            ? refused(spec.id(), RefusalCode.NO_SPACE, error.message())
+            : WatchCancelResponses.moved(spec, error));
+  }
+
+  /** Ends a watch whose memory an older one has taken. */
+  void onPreempted(Cursor cursor) {
+    if (leave(cursor)) {
+      sendFinal(WatchCancelResponses.moved(cursor.spec(), WatchErrors.preempted()));
     }
   }
 
@@ -175,20 +197,19 @@ public final class WatchConnection {
     finalResponses.close();
   }
 
-  private void leave(Cursor cursor) {
-    remove(cursor);
+  /** Removes a watch without a response. Returns false if it had ended before. */
+  private boolean leave(Cursor cursor) {
+    boolean removed = remove(cursor);
     WatchHub hub = cursor.hub();
     if (hub != null) {
       hub.drop(cursor);
     }
+    return removed;
   }
 
   private boolean remove(Cursor cursor) {
-    boolean removed = cursors.remove(cursor.spec().id(), cursor);
-    if (removed) {
-      watchMemory.release(heapBytes(cursor.spec()));
-    }
-    return removed;
+    watchMemory.release(cursor);
+    return cursors.remove(cursor.spec().id(), cursor);
   }
 
   private static long heapBytes(WatchSpec spec) {
@@ -225,8 +246,11 @@ public final class WatchConnection {
     }
   }
 
-  void ended(Cursor cursor) {
-    remove(cursor);
+  /** Sends the final response of a watch, unless it has one already. For the thread that serves. */
+  void end(Cursor cursor, WatchResponse last) {
+    if (remove(cursor)) {
+      send(last);
+    }
   }
 
   /** Schedules a watcher that has data to send. */

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.memory.MemoryPool;
+import io.quorate.memory.PreemptiveAccount;
 import io.quorate.memory.Spool;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.RegionStore;
@@ -28,6 +29,10 @@ public final class WatchFactory {
    */
   private final LoadingCache<Integer, MemoryPool> shares =
       Caffeine.newBuilder().weakValues().build(this::newShare);
+
+  /** The watches of all connections that are charged to a pool. */
+  private final LoadingCache<MemoryPool, PreemptiveAccount> accounts =
+      Caffeine.newBuilder().weakValues().build(PreemptiveAccount::new);
 
   /** Creates a factory whose version scans use the JVM's temporary directory. */
   public WatchFactory(WatchLimits limits, MeterRegistry metrics) {
@@ -68,7 +73,13 @@ public final class WatchFactory {
       LongSupplier compacted,
       Consumer<WatchRegistration> router) {
     return new WatchConnection(
-        limits, shares.get(sink.namespace()), sink, threads, compacted, router);
+        limits,
+        shares.get(sink.namespace()),
+        accounts.get(sink.watchMemory()),
+        sink,
+        threads,
+        compacted,
+        router);
   }
 
   private MemoryPool newShare(int namespace) {

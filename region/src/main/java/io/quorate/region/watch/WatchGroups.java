@@ -90,6 +90,10 @@ final class WatchGroups {
     }
   }
 
+  synchronized boolean isMember(long watch) {
+    return members.containsKey(watch);
+  }
+
   /** Returns whether the watch is a member of a group, and in no idle period. */
   synchronized boolean isActive(long watch) {
     Member member = members.get(watch);

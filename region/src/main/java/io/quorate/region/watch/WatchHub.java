@@ -325,7 +325,7 @@ public final class WatchHub {
     cursor.connection().schedule(cursor);
   }
 
-  /** Removes a watcher whose connection was closed, without a final response. */
+  /** Removes a watcher that its connection has ended, without a final response. */
   synchronized void drop(Cursor cursor) {
     cursor.end(WatchResponse.getDefaultInstance());
     watchers.remove(cursor);
@@ -356,8 +356,7 @@ public final class WatchHub {
       WatchResponse last = cursor.last();
       if (last != null) {
         watchers.remove(cursor);
-        cursor.connection().ended(cursor);
-        cursor.connection().send(last);
+        cursor.connection().end(cursor, last);
         return false;
       }
       out.setCreated(cursor.markCreationReported());

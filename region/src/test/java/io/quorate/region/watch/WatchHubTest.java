@@ -768,6 +768,11 @@ class WatchHubTest {
       watch(id, KeyRange.ALL, 1);
     }
     assertThat(last().getMoved().hasServerBusy()).as("one too many").isTrue();
+    connection.addToGroup(12, 1);
+    watch(12, KeyRange.ALL, 1);
+    assertThat(last().hasRefused())
+        .as("a client without ranks would keep its other regions")
+        .isTrue();
     int before = observed.size();
     connection.close();
     put("a", "1");

@@ -36,8 +36,11 @@ public final class MemoryReport {
         .register(registry);
   }
 
-  /** Adds the largest holdings to a heartbeat, and updates the metrics. */
+  /**
+   * Adds the refusing accounts and the largest holdings to a heartbeat, and updates the metrics.
+   */
   public void addTo(StoreStats.Builder stats) {
+    stats.getRequestsBuilder().addAllRefusingAccounts(memory.checkRefusals(System.nanoTime()));
     List<Holding> largest = memory.holdings().stream().limit(HOLDINGS_MAX).toList();
     Map<Tags, Long> rows = new HashMap<>();
     for (Holding holding : largest) {

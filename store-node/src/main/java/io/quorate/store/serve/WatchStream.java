@@ -156,6 +156,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
             create.getAnyReplica(),
             create.getBelowCompacted()),
         Math.max(0, create.getStartSub()),
+        create.getRank(),
         new RegionId(create.getRegionId()),
         create.getEpoch().getVersion());
   }
