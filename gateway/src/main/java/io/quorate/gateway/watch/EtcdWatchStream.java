@@ -5,8 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.client.RefusedException;
-import io.quorate.client.watch.WatchClient.WatchSubscription;
-import io.quorate.client.watch.WatchListener;
+import io.quorate.client.UnavailableException;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.large.LargeMessage;
@@ -15,6 +14,7 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.ShrinkingMap;
 import io.quorate.model.KeyRange;
+import io.quorate.model.WatchErrors;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
@@ -28,13 +28,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One stream of etcd's Watch service. It maps the client's watch ids to watches of the SDK. Owned
- * by its call. Requests arrive on the port's I/O threads and updates on the SDK's. This object's
- * lock guards everything, and nothing blocks.
+ * One stream of etcd's Watch service. It maps the client's watch ids to their {@link ServedWatch}.
+ * Owned by its call. Requests arrive on the port's I/O threads and updates on the SDK's. This
+ * object's lock guards everything, and nothing blocks.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdWatchStream.class);
 
   /** Maximum time for which events wait for a progress notification. */
   private static final long HOLD_MILLIS = 500;
@@ -46,6 +49,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private static final int STREAM_BYTES = 1 << 10;
 
   private final WatchBackend backend;
+  private final SharedWatches shared;
   private final Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission;
   private final MemoryPool memory;
   private final MemoryPool watchMemory;
@@ -84,10 +88,12 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    */
   EtcdWatchStream(
       WatchBackend backend,
+      SharedWatches shared,
       Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission,
       RequestMemory memory,
       ServerCallStreamObserver<Object> call) {
     this.backend = backend;
+    this.shared = shared;
     this.permission = permission;
     this.memory = memory.pool(Part.WATCHES);
     this.watchMemory = memory.pool(RequestMemory.State.ETCD_WATCHES);
@@ -120,6 +126,22 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       }
     } finally {
       depth--;
+    }
+  }
+
+  /**
+   * Like {@link #locked}, for a caller that serves other streams too. A failure ends only this one.
+   */
+  synchronized void isolated(Runnable task) {
+    try {
+      locked(task);
+    } catch (RuntimeException e) {
+      LOG.warn("watch stream failed", e);
+      try {
+        fail(e);
+      } catch (IllegalStateException closed) {
+        // The call was closed before, which has caused the failure.
+      }
     }
   }
 
@@ -267,10 +289,16 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       fail(cause);
       return;
     }
+    long reached = progress.reached(watch);
     remove(watch);
     WatchResponse.Builder last = cancellation(watch);
     if (cause instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
       last.setCompactRevision(refused.compacted());
+    } else if (cause instanceof UnavailableException unavailable && unavailable.isBusy()) {
+      last.setHeader(backend.header(
+              reached < watch.startRevision() ? Math.min(reached, newestKnown()) : reached))
+          .setCancelReason("quorate: " + WatchErrors.NO_MEMORY
+              + ": close watches, or raise --memory; watch again from revision " + (reached + 1));
     } else {
       last.setCancelReason(EtcdErrors.text(cause));
     }
@@ -336,9 +364,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     return sender;
   }
 
-  WatchSubscription subscribe(
-      KeyRange range, WatchCreateRequest request, long start, WatchListener listener) {
-    return backend.watch(range, request, start, listener);
+  SharedWatches shared() {
+    return shared;
   }
 
   LargeMessage newLargeMessage() {

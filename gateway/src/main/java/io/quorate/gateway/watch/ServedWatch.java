@@ -1,9 +1,6 @@
 package io.quorate.gateway.watch;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status;
-import io.quorate.client.watch.NonBlockingListener;
-import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.concurrent.Futures;
@@ -12,30 +9,34 @@ import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.WatchCreateRequest;
-import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of an {@link EtcdWatchStream}: turns the updates of a watch of the SDK into responses.
- * It has at most one unsent update, and requests the next one when the stream is ready. A revision
- * that arrives in fragments is collected in a {@link LargeMessage}, since a client must receive all
- * of it or nothing. The stream's lock guards all fields.
+ * One watch of an {@link EtcdWatchStream}: turns the updates of a {@link Subscription} into
+ * responses. It has at most one unsent update, and requests the next one when the stream is ready.
+ * A revision that arrives in fragments is collected in a {@link LargeMessage}, since a client must
+ * receive all of it or nothing. The stream's lock guards all fields.
  */
-final class ServedWatch implements NonBlockingListener {
-  /** Estimated heap of a watch with that of the SDK, without its keys. */
+final class ServedWatch implements Subscription.Listener {
+  /**
+   * Estimated heap of a watch without its keys. It includes a watch of the SDK, since each may have
+   * to run by itself.
+   */
   private static final int OBJECT_BYTES = 1536;
 
   private final EtcdWatchStream stream;
   private final long id;
   private final KeyRange range;
   private final long heapBytes;
-  private final WatchCreateRequest request;
+  private final long startRevision;
+  private final EventFilter filter;
+  private final boolean fragments;
+  private final boolean progressNotify;
 
-  private @Nullable WatchSubscription subscription;
+  private @Nullable Subscription subscription;
   private boolean started;
   private boolean closed;
 
@@ -63,16 +64,10 @@ final class ServedWatch implements NonBlockingListener {
     this.id = id;
     this.range = range;
     this.heapBytes = heapBytes(request);
-    // Unknown fields and repeated filters could have any size, and the range has the keys.
-    this.request = request.toBuilder()
-        .clearKey()
-        .clearRangeEnd()
-        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
-        .clearFilters()
-        .addAllFilters(Stream.of(FilterType.NOPUT, FilterType.NODELETE)
-            .filter(request.getFiltersList()::contains)
-            .toList())
-        .build();
+    this.startRevision = request.getStartRevision();
+    this.filter = WatchRequests.filter(request);
+    this.fragments = request.getFragment();
+    this.progressNotify = request.getProgressNotify();
   }
 
   /** Estimates the heap that a watch takes while it is idle. */
@@ -90,7 +85,7 @@ final class ServedWatch implements NonBlockingListener {
 
   /** Returns the first revision that the client has requested; 0: the next one. */
   long startRevision() {
-    return request.getStartRevision();
+    return startRevision;
   }
 
   boolean isStarted() {
@@ -101,44 +96,48 @@ final class ServedWatch implements NonBlockingListener {
     return closed;
   }
 
-  /**
-   * Requests the next update. Starts the SDK's watch after the last sent revision if it is not
-   * running.
-   */
+  /** Requests the next update. Subscribes after the last sent revision if that is necessary. */
   void requestUpdate() {
     if (closed) {
       return;
     }
-    if (subscription != null) {
-      subscription.request().accept(1);
-      return;
+    Subscription current = subscription;
+    if (current == null) {
+      started = true;
+      current =
+          new Subscription(range, filter, progressNotify, stream.progress().reached(this), this);
+      subscription = current;
+      if (stream.progress().waitsFor(this)) {
+        requestProgress();
+      }
     }
-    started = true;
-    subscription = stream.subscribe(range, request, stream.progress().reached(this) + 1, this);
-    if (stream.progress().waitsFor(this)) {
-      requestProgress();
-    }
+    stream.shared().request(current);
   }
 
   void requestProgress() {
-    if (subscription != null) {
-      subscription.watch().requestProgress(stream.progress().target());
+    if (subscription != null
+        && stream.shared().requestProgress(subscription, stream.progress().target())) {
+      stream.whenReady(this);
     }
   }
 
   @Override
   public void onUpdate(WatchUpdate next) {
-    stream.locked(() -> {
+    stream.isolated(() -> {
       update = next;
-      // With both filters no event passes, but progress is still reported.
-      events = WatchRequests.isMute(request) ? List.of() : next.events();
+      events = next.events();
       proceed();
     });
   }
 
   @Override
-  public void onEnd(Throwable cause) {
-    stream.locked(() -> stream.ended(this, cause));
+  public void onEnd(Throwable cause, long revision) {
+    stream.isolated(() -> {
+      if (!closed) {
+        stream.progress().reached(this, revision);
+        stream.ended(this, cause);
+      }
+    });
   }
 
   /** Sends as much of the update as the stream allows now. */
@@ -148,31 +147,42 @@ final class ServedWatch implements NonBlockingListener {
       return;
     }
     long upTo = Math.min(current.revision(), stream.progress().limit());
-    if (!send(take(upTo))) {
+    List<WatchEvent> taken = take(upTo);
+    if (!send(taken)) {
       // No other update is in transit, since only one was requested. The events are read again
       // later.
+      stream.progress().reached(this, taken.get(0).revision() - 1);
       unsubscribe();
       finishUpdate();
       return;
     }
     stream.progress().reached(this, events.isEmpty() ? current.revision() : upTo);
     if (events.isEmpty()) {
-      if (current.isProgress() && request.getProgressNotify()) {
+      if (current.isProgress() && !current.isFragment() && progressNotify) {
         notifyProgress(upTo);
       }
       finishUpdate();
-    } else if (events.get(0).revision() > current.revision()) {
+    } else if (events.get(0).revision() <= current.revision()) {
+      stream.hold(this, WatchResponses.bytes(events));
+    } else if (subscription == null) {
+      finishUpdate();
+    } else {
       large = new LargeRevision(events.get(0).revision(), stream.newLargeMessage());
       proceed();
-    } else {
-      stream.hold(this, WatchResponses.bytes(events));
     }
   }
 
   private void finishUpdate() {
+    // Equal watches wait for each other inside a revision, so this one must not wait for its
+    // client.
+    boolean inside = subscription != null && update != null && update.isFragment();
     update = null;
     events = List.of();
-    stream.whenReady(this);
+    if (inside) {
+      requestUpdate();
+    } else {
+      stream.whenReady(this);
+    }
   }
 
   /** Removes and returns the events up to a revision. */
@@ -197,7 +207,7 @@ final class ServedWatch implements NonBlockingListener {
     long last = taken.get(taken.size() - 1).revision();
     stream.progress().sent(last);
     WatchResponse common = stream.response(id, last).build();
-    for (WatchResponse.Builder part : WatchResponses.events(taken, request.getFragment())) {
+    for (WatchResponse.Builder part : WatchResponses.events(taken, fragments)) {
       stream.sender().send(part.mergeFrom(common).build());
     }
     return true;
@@ -222,7 +232,7 @@ final class ServedWatch implements NonBlockingListener {
       return false;
     }
     if (!revision.complete) {
-      if (events.isEmpty()) {
+      if (events.isEmpty() && current.revision() < revision.revision) {
         finishUpdate();
       } else {
         store(revision, take(revision.revision), current.revision() >= revision.revision);
@@ -237,7 +247,11 @@ final class ServedWatch implements NonBlockingListener {
     large = null;
     stream.progress().sent(revision.revision);
     stream.progress().reached(this, revision.revision);
-    if (request.getFragment()) {
+    if (current.isFragment() && !stream.sender().isReady()) {
+      // Otherwise a slow client would have one large revision after another collected.
+      unsubscribe();
+    }
+    if (fragments) {
       stream
           .sender()
           .sendFragments(revision.events, stream.response(id, revision.revision).build());
@@ -256,7 +270,7 @@ final class ServedWatch implements NonBlockingListener {
                 message -> {
                   WatchResponses.parts(taken, LargeMessage.PART_BYTES)
                       .forEach(part -> message.add(part.build()));
-                  if (last && !request.getFragment()) {
+                  if (last && !fragments) {
                     message.add(common);
                   }
                 },
@@ -279,7 +293,7 @@ final class ServedWatch implements NonBlockingListener {
       return;
     }
     try {
-      if (!request.getFragment()) {
+      if (!fragments) {
         revision.events.requireOneMessage();
       }
     } catch (MemoryExhaustedException tooLarge) {
@@ -291,7 +305,7 @@ final class ServedWatch implements NonBlockingListener {
 
   private void unsubscribe() {
     if (subscription != null) {
-      subscription.watch().close();
+      stream.shared().cancel(subscription);
       subscription = null;
     }
   }

@@ -2,10 +2,10 @@ package io.quorate.gateway.watch;
 
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.ResponseHeader;
-import io.quorate.proto.etcd.WatchCreateRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,16 +14,18 @@ import java.util.concurrent.CompletableFuture;
  */
 interface WatchBackend {
   /**
-   * Starts the watch for a request at a revision, with a demand of one update. Large revisions
-   * arrive in fragments.
+   * Starts a watch of the SDK with a demand of one update. The listener is never called inside a
+   * call of this method or of the subscription.
    */
-  WatchSubscription watch(
-      KeyRange range, WatchCreateRequest request, long start, WatchListener listener);
+  WatchSubscription watch(KeyRange range, WatchOptions options, WatchListener listener);
 
   CompletableFuture<Long> currentRevision();
 
   /** Returns a past result of {@link #currentRevision}, without a request. */
   long newestKnownRevision();
+
+  /** Returns the compacted revision at the time of {@link #newestKnownRevision}. */
+  long compactedRevision();
 
   ResponseHeader header(long revision);
 

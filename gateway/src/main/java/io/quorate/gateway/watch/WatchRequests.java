@@ -2,12 +2,10 @@ package io.quorate.gateway.watch;
 
 import com.google.protobuf.ByteString;
 import io.quorate.auth.AuthError;
-import io.quorate.client.watch.WatchOptions;
 import io.quorate.gateway.call.EtcdKeys;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
-import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -42,27 +40,11 @@ final class WatchRequests {
         : "";
   }
 
-  static boolean isMute(WatchCreateRequest request) {
-    return request.getFiltersList().contains(FilterType.NOPUT)
-        && request.getFiltersList().contains(FilterType.NODELETE);
-  }
-
-  /**
-   * Returns the options of the watch without its start revision.
-   *
-   * @param progress interval of progress notifications, if they are requested
-   */
-  static WatchOptions options(WatchCreateRequest request, Duration progress) {
-    WatchOptions options = WatchOptions.DEFAULT;
-    if (request.getFiltersList().contains(FilterType.NOPUT)) {
-      options = options.withoutPuts();
-    } else if (request.getFiltersList().contains(FilterType.NODELETE)) {
-      options = options.withoutDeletes();
-    }
-    if (request.getPrevKv()) {
-      options = options.withPrevious();
-    }
-    return request.getProgressNotify() ? options.withProgressEvery(progress) : options;
+  static EventFilter filter(WatchCreateRequest request) {
+    return new EventFilter(
+        !request.getFiltersList().contains(FilterType.NOPUT),
+        !request.getFiltersList().contains(FilterType.NODELETE),
+        request.getPrevKv());
   }
 
   /**

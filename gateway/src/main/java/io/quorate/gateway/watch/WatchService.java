@@ -8,6 +8,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.large.LargeMessage;
@@ -15,7 +16,6 @@ import io.quorate.gateway.large.LargeMethods;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.ResponseHeader;
-import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class WatchService implements WatchBackend {
   private final QuorateClient client;
   private final ResponseHeaders headers;
   private final Access access;
-  private final Duration progress;
+  private final SharedWatches shared;
   private final RequestMemory memory;
   private final Executor disk;
 
@@ -51,7 +51,7 @@ public final class WatchService implements WatchBackend {
     this.client = client;
     this.headers = headers;
     this.access = access;
-    this.progress = progress;
+    this.shared = new SharedWatches(this, memory, progress);
     this.memory = memory;
     this.disk = disk;
   }
@@ -66,14 +66,12 @@ public final class WatchService implements WatchBackend {
 
   private StreamObserver<WatchRequest> open(StreamObserver<Object> responses) {
     return new EtcdWatchStream(
-        this, access.ofWatches(), memory, (ServerCallStreamObserver<Object>) responses);
+        this, shared, access.ofWatches(), memory, (ServerCallStreamObserver<Object>) responses);
   }
 
   @Override
-  public WatchSubscription watch(
-      KeyRange range, WatchCreateRequest request, long start, WatchListener listener) {
-    return client.watch(
-        range, WatchRequests.options(request, progress).from(start).withFragments(), listener, 1);
+  public WatchSubscription watch(KeyRange range, WatchOptions options, WatchListener listener) {
+    return client.watch(range, options, listener, 1);
   }
 
   @Override
@@ -84,6 +82,11 @@ public final class WatchService implements WatchBackend {
   @Override
   public long newestKnownRevision() {
     return client.placement().oracle().newestKnown().revision();
+  }
+
+  @Override
+  public long compactedRevision() {
+    return client.placement().oracle().newestKnown().compacted();
   }
 
   @Override

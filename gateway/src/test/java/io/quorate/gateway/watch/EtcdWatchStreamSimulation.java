@@ -9,6 +9,7 @@ import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryPool;
@@ -19,6 +20,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
 import io.quorate.proto.etcd.WatchProgressRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
@@ -60,6 +62,13 @@ class EtcdWatchStreamSimulation {
     new Run(seed, 5).play();
   }
 
+  @Seeds(200)
+  void equalWatches(long seed) {
+    Run run = new Run(seed, 5);
+    run.equal = true;
+    run.play();
+  }
+
   @Test
   void aWatchAboveTheLimitOfItsNamespaceIsRefused() {
     Run run = new Run(1, 2);
@@ -80,6 +89,7 @@ class EtcdWatchStreamSimulation {
   private static final class ClientWatch {
     private final KeyRange range;
     private final List<String> events = new ArrayList<>();
+    private boolean noDelete;
     private long start;
     private long complete;
     private boolean created;
@@ -108,6 +118,7 @@ class EtcdWatchStreamSimulation {
     private WatchResponse.@Nullable Builder fragments;
     private Runnable onReady = () -> {};
     private Runnable onCancel = () -> {};
+    private boolean equal;
     private boolean ready = true;
     private long revision = 1;
     private long newestSeen;
@@ -119,7 +130,11 @@ class EtcdWatchStreamSimulation {
       this.count = count;
 
       this.stream = new EtcdWatchStream(
-          this, range -> CompletableFuture.completedFuture(Optional.empty()), memory, this);
+          this,
+          new SharedWatches(this, memory, Duration.ofSeconds(1)),
+          range -> CompletableFuture.completedFuture(Optional.empty()),
+          memory,
+          this);
     }
 
     void play() {
@@ -146,6 +161,7 @@ class EtcdWatchStreamSimulation {
             .isEqualTo(history.stream()
                 .filter(
                     event -> event.revision() >= watch.start && watch.range.contains(event.key()))
+                .filter(event -> !watch.noDelete || event.type() == WatchEvent.Type.PUT)
                 .map(event -> event.revision() + " " + event.key().toUtf8())
                 .toList());
       }
@@ -208,7 +224,8 @@ class EtcdWatchStreamSimulation {
       int keys = random.nextInt(8) == 0 ? KEYS : 1;
       for (int i = 0; i < keys; i++) {
         KeyValue kv = new KeyValue(key((first + i) % KEYS), Bytes.EMPTY, revision, revision, 1, 0);
-        history.add(new WatchEvent(WatchEvent.Type.PUT, kv, Optional.empty()));
+        history.add(new WatchEvent(
+            i < KEYS / 2 ? WatchEvent.Type.PUT : WatchEvent.Type.DELETE, kv, Optional.empty()));
       }
     }
 
@@ -218,9 +235,12 @@ class EtcdWatchStreamSimulation {
 
     private void create() {
       int first = random.nextInt(KEYS);
-      KeyRange range = KeyRange.of(key(first), key(first + 1 + random.nextInt(KEYS)));
+      KeyRange range = equal
+          ? KeyRange.of(key(0), key(KEYS))
+          : KeyRange.of(key(first), key(first + 1 + random.nextInt(KEYS)));
       ClientWatch watch =
           new ClientWatch(range, random.nextBoolean() ? 0 : 1 + random.nextLong(revision));
+      watch.noDelete = equal && random.nextBoolean();
       watches.add(watch);
       stream.onNext(WatchRequest.newBuilder()
           .setCreateRequest(WatchCreateRequest.newBuilder()
@@ -228,6 +248,7 @@ class EtcdWatchStreamSimulation {
               .setKey(range.start().toByteString())
               .setRangeEnd(range.end().toByteString())
               .setStartRevision(watch.start)
+              .addAllFilters(watch.noDelete ? List.of(FilterType.NODELETE) : List.of())
               .setFragment(random.nextBoolean())
               .setProgressNotify(random.nextBoolean()))
           .build());
@@ -353,9 +374,8 @@ class EtcdWatchStreamSimulation {
     // ---------------------------------------------------------------- the cluster
 
     @Override
-    public WatchSubscription watch(
-        KeyRange range, WatchCreateRequest request, long start, WatchListener listener) {
-      SdkWatch watch = new SdkWatch(range, start, listener);
+    public WatchSubscription watch(KeyRange range, WatchOptions options, WatchListener listener) {
+      SdkWatch watch = new SdkWatch(range, options.start(), listener);
       sdkWatches.add(watch);
       return new WatchSubscription(watch, updates -> watch.demand += updates);
     }
@@ -371,6 +391,11 @@ class EtcdWatchStreamSimulation {
     @Override
     public long newestKnownRevision() {
       return revision;
+    }
+
+    @Override
+    public long compactedRevision() {
+      return 0;
     }
 
     @Override

@@ -185,8 +185,14 @@ final class StateLoads {
     WatchCounts counts = new WatchCounts();
     StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(counts);
     WatchRequest.Builder request = WatchRequest.newBuilder();
-    request.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("config"));
-    Collections.nCopies(count, request.build()).forEach(stream::onNext);
+    for (int i = 0; i < count; i++) {
+      // Equal ranges would share their watch in the region.
+      request
+          .getCreateRequestBuilder()
+          .setKey(ByteString.copyFromUtf8("config"))
+          .setRangeEnd(ByteString.copyFromUtf8("d" + i));
+      stream.onNext(request.build());
+    }
     await().atMost(TIMEOUT).until(() -> counts.created.get() == count);
     int accepted = count - counts.cancelled.get();
     assertThat(accepted).isStrictlyBetween(count / 2, count);

@@ -68,11 +68,7 @@ final class Disturbances {
   /** Returns the disturbances that the seed has switched on. */
   List<Background.Task> enabled() {
     Map<Feature, Background.Task> all = new EnumMap<>(Feature.class);
-    all.put(
-        Feature.SPLITS,
-        () -> operate(
-            Coverage.Path.SPLIT,
-            admin.split(List.of(Requests.key(random.nextInt(Requests.KEYS))), false)));
+    all.put(Feature.SPLITS, this::split);
     all.put(
         Feature.MERGES,
         () -> operate(Coverage.Path.MERGE, admin.merge(anyRegion().id())));
@@ -129,7 +125,13 @@ final class Disturbances {
     return regions.get(random.nextInt(regions.size())).region();
   }
 
-  private void move() {
+  void split() {
+    operate(
+        Coverage.Path.SPLIT,
+        admin.split(List.of(Requests.key(random.nextInt(Requests.KEYS))), false));
+  }
+
+  void move() {
     RegionDescriptor region = anyRegion();
     List<StoreId> stores = region.peers().stream().map(Peer::store).toList();
     StoreId holder = stores.get(random.nextInt(stores.size()));

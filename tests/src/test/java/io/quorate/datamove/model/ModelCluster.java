@@ -13,6 +13,8 @@ import io.quorate.client.placement.RegionSpread;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.FreePorts;
 import io.quorate.embedded.LimitedClusters;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
@@ -224,6 +226,13 @@ final class ModelCluster implements AutoCloseable {
 
   StoreNode store(int store) {
     return processes.store(store).orElseThrow();
+  }
+
+  /** Returns the store's account for the region watches of the run's namespace. */
+  MemoryPool watchMemory(int store) {
+    return LimitedClusters.memory(store(store))
+        .of(namespace.isEmpty() ? 0 : 1)
+        .pool(RequestMemory.State.REGION_WATCHES);
   }
 
   Path database(int store) {

@@ -49,10 +49,12 @@ final class Scenario {
   private final BlockingClient client;
   private final ChangeLog log;
   private final Copies copies;
+  private final EqualWatches watches;
   private final Optional<Neighbours> neighbours;
   private long compacted;
 
-  private Scenario(Run run, Random random, ChangeLog log, Copies copies) {
+  private Scenario(Run run, Random random, ChangeLog log, Copies copies, EqualWatches watches) {
+    this.watches = watches;
     this.run = run;
     this.random = random;
     this.workload = new Workload(run, log::revision);
@@ -96,8 +98,9 @@ final class Scenario {
       history.acknowledged(first);
       Run run = new Run(features, cluster, history, coverage, directory, first);
       try (ChangeLog log = new ChangeLog(client, watch.from(first + 1));
-          Copies copies = new Copies(run)) {
-        long last = new Scenario(run, random, log, copies).play();
+          Copies copies = new Copies(run);
+          EqualWatches watches = new EqualWatches(run, log, random(~seed))) {
+        long last = new Scenario(run, random, log, copies, watches).play();
         new HistoryCheck(history, initial, log.upTo(last), coverage).run();
       }
     } catch (Exception | AssertionError e) {
@@ -129,6 +132,7 @@ final class Scenario {
       }
     }
     recover();
+    watches.verify(putWatchedKey());
     if (neighbours.isPresent()) {
       neighbours.get().assertLeasesOutliveClone(workload, random);
     }
@@ -142,6 +146,7 @@ final class Scenario {
     observeViews(end);
     neighbours.ifPresent(Neighbours::assertUnchanged);
     compareCounters();
+    watchWithSmallAccounts();
     long last = touch();
     IntStream.rangeClosed(1, ModelCluster.STORES).forEach(run.cluster()::assertHealthy);
     return last;
@@ -168,6 +173,7 @@ final class Scenario {
         .toList();
     try {
       for (int round = 0; round < ROUNDS; round++) {
+        watches.change();
         disturbances.awaitRequests();
         attempt(disturbances::countFinishedOperators);
         if (run.has(Feature.COMPACTIONS)) {
@@ -190,6 +196,29 @@ final class Scenario {
       running.set(false);
       clients.forEach(CompletableFuture::join);
     }
+  }
+
+  /** Runs last, since the watches of the copies could end, too. */
+  private void watchWithSmallAccounts() throws Exception {
+    Disturbances disturbances = new Disturbances(run, random, workload);
+    watches.change();
+    watches.exceedAccounts(touch());
+    for (Background.Task action :
+        List.<Background.Task>of(disturbances::split, disturbances::move)) {
+      putWatchedKey();
+      watches.change();
+      attempt(action);
+    }
+    watches.verify(putWatchedKey());
+  }
+
+  /** Returns a revision that is at most that of the put, and above all earlier changes. */
+  private long putWatchedKey() {
+    long before = touch();
+    Request put =
+        Request.of(new Request.Put(Requests.key(0), Bytes.utf8("watched at " + before), 0, 0));
+    assertThat(workload.send(new SdkDriver(client), put, Run.TIMEOUT)).isTrue();
+    return before + 1;
   }
 
   /** Runs an action that an earlier disturbance may make fail. */
