@@ -3,6 +3,7 @@ package io.quorate.bench.controlplane;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.setup.Endpoints;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.KVGrpc;

@@ -1,6 +1,7 @@
 package io.quorate.bench.controlplane;
 
 import com.google.protobuf.ByteString;
+import io.quorate.bench.setup.Endpoints;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;

@@ -1,6 +1,7 @@
 package io.quorate.bench.controlplane;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.bench.setup.Endpoints;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchProgressRequest;

@@ -2,11 +2,11 @@ package io.quorate.bench.watch;
 
 import io.quorate.bench.setup.Measurement;
 import io.quorate.cli.option.ConnectionOptions;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.watch.WatchOptions;
-import java.util.ArrayList;
+import io.quorate.model.Bytes;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +40,8 @@ public final class FanOutCommand implements Callable<Integer> {
   @Option(
       names = "--clients",
       defaultValue = "4",
-      description = "Number of SDK clients shared by the watchers (default ${DEFAULT-VALUE}).")
+      description =
+          "Number of SDK clients or connections shared by the watchers (default ${DEFAULT-VALUE}).")
   int clients;
 
   @Option(
@@ -66,30 +67,46 @@ public final class FanOutCommand implements Callable<Integer> {
   @Option(names = "--any-replica", description = "Serve watchers from any replica.")
   boolean anyReplica;
 
+  @Option(
+      names = "--etcd",
+      split = ",",
+      paramLabel = "ADDRESS",
+      description =
+          "Use etcd's API at these addresses instead of the SDK, with a stream for each watcher.")
+  List<String> etcd = List.of();
+
+  @Option(
+      names = "--prefix",
+      description = "Prefix of the keys key-000 to key-999 (default: a new one).")
+  String prefix = "bench-watch/" + Long.toHexString(System.nanoTime()) + "/";
+
   @Override
   public Integer call() throws InterruptedException {
     if (valueBytes < FanOut.HEAD_BYTES || clients < 1 || inFlight < 1) {
       throw new IllegalArgumentException(
           "at least one client, one put and " + FanOut.HEAD_BYTES + " bytes of value");
     }
-    WatchOptions options =
-        anyReplica ? WatchOptions.DEFAULT.withAnyReplica() : WatchOptions.DEFAULT;
-    List<QuorateClient> open = new ArrayList<>();
-    try {
-      for (int i = 0; i <= clients; i++) {
-        open.add(target.open());
-      }
-      for (int count : watchers) {
-        FanOut.Parameters parameters =
-            new FanOut.Parameters(count, stalled, inFlight, valueBytes, options);
-        FanOutResult result = new FanOut(
-                open.get(0), open.subList(1, open.size()), parameters, measurement.pids())
+    if (anyReplica && !etcd.isEmpty()) {
+      throw new IllegalArgumentException("--any-replica needs the SDK: omit it or --etcd");
+    }
+    for (int count : watchers) {
+      FanOut.Parameters parameters =
+          new FanOut.Parameters(count, stalled, inFlight, valueBytes, Bytes.utf8(prefix));
+      try (WatchTarget opened = connect()) {
+        FanOutResult result = new FanOut(opened, parameters, measurement.pids())
             .run(measurement.warmUp(), measurement.time());
         System.out.println(measurement.json() ? result.toJson() : result);
       }
-      return 0;
-    } finally {
-      open.forEach(QuorateClient::close);
     }
+    return 0;
+  }
+
+  private WatchTarget connect() {
+    return etcd.isEmpty()
+        ? new SdkWatchTarget(
+            target.open(),
+            Stream.generate(target::open).limit(clients).toList(),
+            anyReplica ? WatchOptions.DEFAULT.withAnyReplica() : WatchOptions.DEFAULT)
+        : new EtcdWatchTarget(etcd, clients);
   }
 }

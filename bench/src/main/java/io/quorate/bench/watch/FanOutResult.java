@@ -43,6 +43,7 @@ record FanOutResult(
     line.put("p99us", latency.getValueAtPercentile(99) / 1000);
     line.put("maxUs", latency.getMaxValue() / 1000);
     line.put("serverCpuUsPerEvent", Math.round(cpuMicrosPerEvent() * 100) / 100.0);
+    line.put("serverResidentMiB", servers.residentBytes() >> 20);
     line.put("serverBytesPerIdleWatcher", serverBytesPerWatcher);
     line.put("clientBytesPerIdleWatcher", clientBytesPerWatcher);
     return line.toString();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.bench.setup.Endpoints;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.FreePorts;
 import io.quorate.testing.EtcdProcess;
