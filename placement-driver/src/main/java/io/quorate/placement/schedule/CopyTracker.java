@@ -31,6 +31,9 @@ public final class CopyTracker {
     private int slots;
     private long received;
 
+    /** What had arrived before the operator took its learner over. It counts for no rate. */
+    private long inherited;
+
     Copies(Operator operator, List<Step.AddLearner> steps, long startedAt) {
       this.operator = operator;
       this.steps = steps;
@@ -45,6 +48,14 @@ public final class CopyTracker {
 
     long size() {
       return operator.region().approximateBytes();
+    }
+
+    void onReport(long bytes) {
+      boolean first = received == 0;
+      received = Math.min(bytes, size());
+      boolean takenOver =
+          operator.region().descriptor().peerOn(steps.get(0).store()).isPresent();
+      inherited = first && takenOver ? received : Math.min(inherited, received);
     }
 
     long bytesLeft() {
@@ -70,7 +81,7 @@ public final class CopyTracker {
       return;
     }
     if (before != null) {
-      copiedBytes += before.size();
+      copiedBytes += before.size() - before.inherited;
       onEnded(operator.id(), now);
     }
     if (!left.isEmpty()) {
@@ -132,7 +143,7 @@ public final class CopyTracker {
       long bytes = downloaded.applyAsLong(copies.steps.get(0).store(), region);
       // A replica that catches up after its download reports nothing.
       if (bytes > 0) {
-        copies.received = Math.min(bytes, copies.size());
+        copies.onReport(bytes);
       }
     });
   }
@@ -142,7 +153,7 @@ public final class CopyTracker {
     Copies copies = running.get(region);
     return copies == null
         ? MoveBacklog.NONE
-        : backlog(copies.bytesLeft(), copies.received, now - copies.startedAt);
+        : backlog(copies.bytesLeft(), copies.received - copies.inherited, now - copies.startedAt);
   }
 
   /**
@@ -153,7 +164,7 @@ public final class CopyTracker {
     long done = running.isEmpty() && !isBetweenCopies(now) ? 0 : copiedBytes;
     for (Copies copies : running.values()) {
       left += copies.bytesLeft();
-      done += copies.received;
+      done += copies.received - copies.inherited;
     }
     return backlog(left, done, now - busySince);
   }

@@ -117,6 +117,20 @@ class OperatorControllerTest {
   }
 
   @Test
+  void rateOfAContinuedMoveCountsOnlyItsOwnBytes() {
+    RegionInfo moving = region(1, 2, Set.of(99L), ONE, ONE, TWO, THREE, NEW_LEARNER);
+    List<Step> steps = List.of(new Step.AddLearner(NEW_LEARNER.store(), 99));
+    admit(new Operator("test", Operator.Kind.REPLICA, moving, steps, "a test"), moving, 0);
+    CopyTracker copies = operatorController.copies();
+
+    copies.onReports((store, region) -> 15 << 20);
+    copies.onReports((store, region) -> 20 << 20);
+
+    assertThat(copies.total(0, 5 * SECOND))
+        .isEqualTo(new MoveBacklog(10 << 20, Optional.of(Duration.ofSeconds(10))));
+  }
+
+  @Test
   void commandIsRepeatedAtOnceAfterASplit() {
     admit(move, start, 0);
     onMessage(start, 0);
