@@ -1,6 +1,8 @@
 package io.quorate.health;
 
 import io.quorate.health.Problem.Severity;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RangeSet;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberDisk;
@@ -35,6 +37,9 @@ final class Problems {
               + " stores have joined; the first regions are created when all have",
           "quorate store run --pd …");
     }
+    if (awaited == 0) {
+      problems.addGaps(regions, stores);
+    }
     problems.addRegions(regions, totals);
     stores.ids().stream()
         .filter(id -> !stores.isGone(id))
@@ -59,6 +64,20 @@ final class Problems {
 
   private void add(Severity severity, String message, String command) {
     found.add(new Problem(severity, message, command));
+  }
+
+  /** A rebuilt PD knows only the regions that have had a leader since. */
+  private void addGaps(List<RegionState> regions, Stores stores) {
+    if (stores.ids().stream()
+            .anyMatch(id -> stores.isGone(id) && stores.state(id) != StoreState.RETIRED)
+        && !RangeSet.of(
+                regions.stream().map(region -> region.descriptor().range()).toList())
+            .covers(KeyRange.ALL)) {
+      add(
+          Severity.CRITICAL,
+          "some keys belong to no known region: they cannot be read or written",
+          "quorate recover show");
+    }
   }
 
   private void addRegions(List<RegionState> regions, RegionTotals totals) {

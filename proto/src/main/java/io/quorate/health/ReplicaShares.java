@@ -27,7 +27,10 @@ final class ReplicaShares {
   List<Long> awaited(RegionState region) {
     List<Long> voters =
         region.voters().stream().map(peer -> peer.store().value()).toList();
-    List<Long> lasting = voters.stream().filter(store -> !stores.isLost(store)).toList();
+    // The old machine of a moved member is switched off as soon as the new one is ready.
+    List<Long> lasting = voters.stream()
+        .filter(store -> !stores.isLost(store) && stores.role(store) != Role.REPLACED)
+        .toList();
     List<Long> awaited = lasting.size() >= maxReplicas
         ? List.of()
         : candidates.stream()

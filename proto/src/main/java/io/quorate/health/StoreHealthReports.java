@@ -5,6 +5,7 @@ import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.StoreHealthReport;
+import io.quorate.proto.StoreStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +52,9 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
     if (missing > 0) {
       return missing + " of " + regions.size() + " regions wait for a replica on this store";
     }
+    if (isUnrecorded(member)) {
+      return "the placement driver has not recorded this server yet";
+    }
     if (hasReplacedPlacement(member)) {
       return "the placement driver that this server replaces still counts for the majority";
     }
@@ -58,6 +62,17 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
         ? ProcessHealth.LEARNER + ": run 'etcdctl member promote "
             + Long.toHexString(member.getMemberId()) + "'"
         : "";
+  }
+
+  /** A server registers its store first. Only its record says whether it replaces another one. */
+  private boolean isUnrecorded(ServerMember member) {
+    return cluster.getServersCount() > 0
+        && cluster.getServersList().stream()
+            .noneMatch(server -> server.getStoreId() == member.getStoreId())
+        && cluster.getStoresList().stream()
+            .map(StoreStatus::getStore)
+            .anyMatch(store -> store.getStoreId() == member.getStoreId()
+                && store.containsLabels(ServerMembers.LABEL));
   }
 
   private boolean hasReplacedPlacement(ServerMember member) {

@@ -415,4 +415,35 @@ class ClusterHealthTest {
     assertThat(report(1).getIncomplete()).isEmpty();
     assertThat(report(1).getUnavailable()).isNotEmpty();
   }
+
+  @Test
+  void movedMemberIsIncompleteWhileItsOldMachineHoldsTheReplicas() {
+    servers(4);
+    region(1, 2, 3);
+    cluster.clearServers().addServers(ServerMember.newBuilder().setMemberId(1).setStoreId(1));
+    store(4).getStoreBuilder().putLabels(ServerMembers.LABEL, "m1");
+    assertThat(report(4).getIncomplete()).contains("not recorded");
+
+    cluster.getServersBuilder(0).setRole(ServerMember.Role.REPLACED);
+    cluster.addServers(ServerMember.newBuilder().setMemberId(1).setStoreId(4));
+    for (int[] step : new int[][] {{1, 2, 3}, {1, 2, 3, -4}, {1, 2, 3, 4}}) {
+      regions.clear();
+      region(step);
+      assertThat(report(4).getIncomplete()).contains("wait for a replica");
+    }
+    regions.clear();
+    region(2, 3, 4);
+    assertThat(report(4).getIncomplete()).isEmpty();
+  }
+
+  @Test
+  void keysWithoutARegionAreCritical() {
+    servers(3);
+    store(1)
+        .getStoreBuilder()
+        .setState(StoreState.DRAINING)
+        .setPeerAddress(LostAddress.of(new StoreId(1)));
+
+    assertThat(health().problems().get(0).message()).contains("no known region");
+  }
 }

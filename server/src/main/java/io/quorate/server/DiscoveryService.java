@@ -15,6 +15,7 @@ final class DiscoveryService extends ServerDiscoveryGrpc.ServerDiscoveryImplBase
   private final ClusterSettings settings;
   private final ServerDirectory directory;
   private final Registration registration;
+  private final RestoredVolume volume;
   private final Supplier<Optional<PlacementNode>> placement;
   private final String key;
   private final long process = new SecureRandom().nextLong();
@@ -24,10 +25,12 @@ final class DiscoveryService extends ServerDiscoveryGrpc.ServerDiscoveryImplBase
       ClusterSettings settings,
       ServerDirectory directory,
       Registration registration,
+      RestoredVolume volume,
       Supplier<Optional<PlacementNode>> placement,
       String key) {
     this.settings = settings;
     this.directory = directory;
+    this.volume = volume;
     this.registration = registration;
     this.placement = placement;
     this.key = settings.sharesKey() ? key : "";
@@ -61,6 +64,6 @@ final class DiscoveryService extends ServerDiscoveryGrpc.ServerDiscoveryImplBase
       description.setLeading(node.isLeading()).putAllRunningPlacement(node.runningMembers());
     });
     // After the table, which must not be ahead of the claim.
-    return description.setClaim(registration.claim()).build();
+    return description.setClaim(registration.claim()).setRestore(volume.state()).build();
   }
 }

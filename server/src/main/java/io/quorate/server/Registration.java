@@ -6,6 +6,7 @@ import io.quorate.client.placement.PlacementException;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerMembership;
 import io.quorate.store.StoreIdentity;
@@ -31,6 +32,7 @@ final class Registration implements StoreOwner {
 
   private final ServerMember attributes;
   private final ServerDirectory directory;
+  private final RestoredVolume volume;
   private final LongSupplier placementIncarnation;
   private final SecureRandom nonces = new SecureRandom();
   private volatile Optional<StoreIdentity> store;
@@ -44,10 +46,12 @@ final class Registration implements StoreOwner {
   Registration(
       ServerMember attributes,
       ServerDirectory directory,
+      RestoredVolume volume,
       Optional<StoreIdentity> store,
       LongSupplier placementIncarnation) {
     this.attributes = attributes;
     this.directory = directory;
+    this.volume = volume;
     this.store = store;
     this.placementIncarnation = placementIncarnation;
   }
@@ -85,6 +89,7 @@ final class Registration implements StoreOwner {
   @Override
   public CompletableFuture<Long> register(PlacementClient placement, StoreIdentity joined) {
     store = Optional.of(joined);
+    volume.onStoreJoined();
     return placement
         .group()
         .servers()
@@ -135,5 +140,10 @@ final class Registration implements StoreOwner {
         .filter(server -> server.getRole() != ServerMember.Role.REPLACED
             && server.getRole() != ServerMember.Role.REMOVED)
         .toList();
+  }
+
+  @Override
+  public RestorePlan restorePlan() {
+    return volume.plan();
   }
 }

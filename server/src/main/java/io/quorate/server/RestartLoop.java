@@ -7,17 +7,19 @@ import io.quorate.proto.ServerTable;
 import io.quorate.server.RestartRule.Step;
 import io.quorate.store.StoreStartException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@link RestartRule} from the start of a server until PD's leader has admitted it. Owned
- * by the thread that starts the server; has a thread of its own after {@link #awaitStart}.
+ * by the thread that starts the server; has a thread of its own after {@link #watch}.
  */
 final class RestartLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartLoop.class);
@@ -26,6 +28,8 @@ final class RestartLoop implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private final DiscoveryService own;
+  private final RestoredVolume volume;
+  private final ClusterSettings settings;
   private final Map<Long, String> group;
   private final Set<String> contacts;
   private final IoThreads loop = new IoThreads(1, "discovery");
@@ -33,7 +37,10 @@ final class RestartLoop implements AutoCloseable {
   private final TaskScheduler thread = new TaskScheduler("server-restart");
 
   /** @param own must already be served on the peer port */
-  RestartLoop(ServerConfig config, ServerIdentity identity, DiscoveryService own) {
+  RestartLoop(
+      ServerConfig config, ServerIdentity identity, DiscoveryService own, RestoredVolume volume) {
+    this.volume = volume;
+    this.settings = config.cluster();
     this.own = own;
     this.group = identity.members();
     this.queries = new ServerQueries(config, loop);
@@ -50,38 +57,64 @@ final class RestartLoop implements AutoCloseable {
     table.getServersList().stream()
         .filter(server -> server.getIncarnation() == identity.incarnation())
         .flatMap(server -> server.getPeerUrlsList().stream())
-        .forEach(url -> contacts.add(url.substring(url.indexOf("://") + "://".length())));
+        .forEach(url -> contacts.add(address(url)));
     contacts.add(settings.self());
     // A single server has no reason to call itself.
     return contacts.size() == 1 ? Set.of() : contacts;
   }
 
+  private static String address(String url) {
+    return url.substring(url.indexOf("://") + "://".length());
+  }
+
   /**
-   * Returns when the PD member may start, and goes on watching.
+   * Returns when the PD member may start.
    *
-   * @param onRefusal receives the reason if the server must stop after all
    * @throws StoreStartException if the server is refused
    */
-  void awaitStart(Consumer<String> onRefusal) {
+  void awaitStart() {
+    String logged = "";
     for (int round = 0; !Thread.currentThread().isInterrupted(); round++) {
-      Step step = rule().decide(query());
+      Map<String, ServerDescription> found = query();
+      Step step = rule().decide(found);
       if (step instanceof Step.Refuse refuse) {
         throw new StoreStartException(refuse.cause().message());
-      }
-      if (!(step instanceof Step.Wait wait)) {
-        thread
-            .task(
-                "check of the server's directory",
-                () -> rule().refusal(query()).ifPresent(cause -> onRefusal.accept(cause.message())))
-            .every(PAUSE);
+      } else if (step instanceof Step.Report) {
+        volume.publishReport();
+      } else if (step instanceof Step.Restore restore) {
+        volume.adopt(restore.plan());
+      } else if (step instanceof Step.Wait wait) {
+        if (round % ROUNDS_PER_LOG == 0 || !wait.reason().equals(logged)) {
+          logged = wait.reason();
+          LOG.info("waiting to start: cause={}", logged);
+        }
+        LockSupport.parkNanos(PAUSE.toNanos());
+      } else {
+        volume.withdrawReport();
         return;
       }
-      if (round % ROUNDS_PER_LOG == 0) {
-        LOG.info("waiting to start: cause={}", wait.reason());
-      }
-      LockSupport.parkNanos(PAUSE.toNanos());
     }
     throw new StoreStartException("interrupted while waiting for the cluster");
+  }
+
+  /**
+   * Repeats the check until it is closed, since other servers may start later.
+   *
+   * @param onRefusal receives the reason if the server must stop after all
+   * @param onRestore must stop the PD member, and begin the start again
+   */
+  void watch(Consumer<String> onRefusal, Runnable onRestore) {
+    thread
+        .task("check of the server's directory", () -> {
+          Map<String, ServerDescription> found = query();
+          RestartRule rule = rule();
+          if (rule.restore(found).isPresent()) {
+            onRestore.run();
+          } else {
+            rule.refusal(found).ifPresent(cause -> onRefusal.accept(cause.message()));
+          }
+        })
+        .every(PAUSE);
   }
 
   private RestartRule rule() {
@@ -89,7 +122,22 @@ final class RestartLoop implements AutoCloseable {
   }
 
   private Map<String, ServerDescription> query() {
-    return queries.responses(queries.describe(contacts));
+    volume.readConsent();
+    Map<String, ServerDescription> found = queries.responses(queries.describe(contacts));
+    if (found.values().stream().noneMatch(RestoreRule::isLive)) {
+      // A restore needs the servers without a PD, too, and those that this copy does not know yet.
+      Set<String> further =
+          new TreeSet<>(volume.state().hasConsent() ? settings.contacts() : List.of());
+      Stream.concat(Stream.of(own.description()), found.values().stream())
+          .flatMap(server -> server.getTable().getServersList().stream())
+          .filter(RestoreRule::isRequired)
+          .flatMap(server -> server.getPeerUrlsList().stream())
+          .forEach(url -> further.add(address(url)));
+      further.removeAll(contacts);
+      further.remove(settings.self());
+      found.putAll(queries.responses(queries.describe(further)));
+    }
+    return found;
   }
 
   @Override

@@ -3,9 +3,12 @@ package io.quorate.server;
 import io.quorate.model.ServerMembers;
 import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.placement.node.member.AdmissionRule.Refusal;
+import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerDescription;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,10 +30,20 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
     record Wait(String reason) implements Step {}
 
     record Refuse(Refusal cause) implements Step {}
+
+    /** Reads its logs for a restore of all volumes, and decides again. */
+    record Report() implements Step {}
+
+    /** Stores the plan of that restore, and decides again. */
+    record Restore(RestorePlan plan) implements Step {}
   }
 
   /** @param found the responses by address; they may include that of this process */
   Step decide(Map<String, ServerDescription> found) {
+    Optional<Step> restore = restore(found);
+    if (restore.isPresent()) {
+      return restore.get();
+    }
     Optional<Refusal> refusal = refusal(found)
         .or(() -> others(found).anyMatch(other -> other.getIncarnation() == own.getIncarnation())
             ? Optional.of(Refusal.RUNNING_TWICE)
@@ -42,6 +55,18 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
         .or(() -> outdatedVoter(found))
         .<Step>map(Step.Wait::new)
         .orElseGet(Step.Start::new);
+  }
+
+  /**
+   * Returns the next step if the cluster starts from restored volumes. No PD member may run then.
+   */
+  Optional<Step> restore(Map<String, ServerDescription> found) {
+    // One process may respond at two addresses.
+    Map<Long, ServerDescription> processes = new TreeMap<>();
+    others(found).forEach(other -> processes.put(other.getProcess(), other));
+    return refusal(found).orElse(Refusal.OLDER_COPY) == Refusal.OLDER_COPY
+        ? new RestoreRule(own, List.copyOf(processes.values())).decide()
+        : Optional.empty();
   }
 
   /** Returns what ends the server even after it has started its PD member. */

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  */
 public final class ServerDirectory implements AutoCloseable {
   private static final String KEY_FILE = "cluster-key";
-  private static final String MEMBERSHIP_FILE = "membership";
 
   private final Path root;
   private final DataDirectory own;
@@ -36,7 +35,8 @@ public final class ServerDirectory implements AutoCloseable {
   private ServerDirectory(Path root, DataDirectory own) throws IOException {
     this.root = root;
     this.own = own;
-    membership = MembershipFile.read(own.path().resolve(MEMBERSHIP_FILE));
+    membership =
+        MessageFile.MEMBERSHIP.read(own.path()).orElse(ServerMembership.getDefaultInstance());
     Optional<byte[]> stored = own.readIdentity();
     if (stored.isPresent()) {
       identity = ServerIdentity.decode(new String(stored.get(), UTF_8));
@@ -52,12 +52,17 @@ public final class ServerDirectory implements AutoCloseable {
     return root.resolve("store");
   }
 
+  /** Returns the directory of the server's own files. */
+  static Path own(Path root) {
+    return root.resolve("server");
+  }
+
   /** Creates the directory if it is missing. Changes nothing in that of another program. */
   static ServerDirectory open(Path root) {
     refuseForeign(root);
     DataDirectory own;
     try {
-      own = DataDirectory.open(root.resolve("server"), "identity", "server");
+      own = DataDirectory.open(own(root), "identity", "server");
     } catch (DataDirectory.RefusedException e) {
       throw new StoreStartException(String.valueOf(e.getMessage()));
     }
@@ -75,7 +80,7 @@ public final class ServerDirectory implements AutoCloseable {
     if (Files.exists(root.resolve("member"))) {
       throw new StoreStartException(
           "data directory " + root
-              + " belongs to etcd and was not changed. Start with an empty --data-dir, and move the data in: from the running etcd with 'quorate migrate', or from a file of 'etcdctl snapshot save' with 'quorate restore'");
+              + " belongs to etcd and was not changed. Start with a new --data-dir, and move the data in: from the running etcd with 'quorate migrate', or from a file of 'etcdctl snapshot save' with 'quorate restore'");
     }
     if (Files.exists(root.resolve("db"))) {
       throw new StoreStartException(
@@ -120,7 +125,7 @@ public final class ServerDirectory implements AutoCloseable {
       return;
     }
     try {
-      MembershipFile.write(own.path().resolve(MEMBERSHIP_FILE), changed);
+      MessageFile.MEMBERSHIP.write(own.path(), changed);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -60,6 +60,7 @@ public final class ServerNode implements AutoCloseable {
 
   private final ServerDirectory directory;
   private final Optional<ClusterKey> key;
+  private final RestoredVolume volume;
   private final Registration registration;
   private final DiscoveryService discovery;
   private final ServerPorts ports;
@@ -96,9 +97,11 @@ public final class ServerNode implements AutoCloseable {
     directory = ServerDirectory.open(config.dataDir());
     parts.push(directory);
     ServerMember claim = config.cluster().claim(config.member());
+    volume = new RestoredVolume(config.dataDir(), directory);
     registration = new Registration(
         claim,
         directory,
+        volume,
         ServerPorts.identityIn(ServerDirectory.store(config.dataDir())),
         () -> placement.map(PlacementNode::incarnation).orElse(0L));
     boolean restarts = directory.identity().stage() == Stage.MEMBER;
@@ -109,7 +112,11 @@ public final class ServerNode implements AutoCloseable {
     ports = new ServerPorts(storeConfig, config.clients(), config.peers(), metrics, parts);
     serveReferral();
     parts.push(this::stopPlacement);
-    store = startAdmitted(storeConfig, startStore, restarts);
+    Optional<StoreNode> started;
+    do {
+      started = startAdmitted(storeConfig, startStore, restarts);
+    } while (started.isEmpty());
+    store = started.get();
     parts.push(store);
     if (directory.identity().placement() != Placement.NONE && placement.isEmpty()) {
       startPlacement(storeConfig);
@@ -129,31 +136,44 @@ public final class ServerNode implements AutoCloseable {
     membership.run();
   }
 
-  /** Starts the store, and before it a PD member that the election of a leader may need. */
-  private StoreNode startAdmitted(
+  /**
+   * Starts the store, and before it a PD member that the election of a leader may need. Returns
+   * nothing if both have stopped again for a restore of all volumes.
+   */
+  private Optional<StoreNode> startAdmitted(
       StoreConfig storeConfig,
       Function<Supplier<StoreNode>, StoreNode> startStore,
       boolean restarts) {
     ServerIdentity identity = directory.identity();
     boolean candidate =
         identity.placement() == Placement.CANDIDATE && !directory.hasPlacementData();
-    try (RestartLoop check = new RestartLoop(config, identity, discovery)) {
+    CompletableFuture<String> abandoned = failure.copy();
+    try (RestartLoop check = new RestartLoop(config, identity, discovery, volume)) {
       if (restarts) {
-        check.awaitStart(failure::complete);
+        check.awaitStart();
         // A later copy of the directory must look for this process here.
         directory.write(identity.withMembers(members()));
       }
       if (identity.placement() != Placement.NONE && !candidate) {
         startPlacement(storeConfig);
       }
-      return startStore.apply(() -> ports.startStore(
+      if (restarts) {
+        check.watch(failure::complete, () -> {
+          stopPlacement();
+          abandoned.complete("the cluster starts from restored volumes");
+        });
+      }
+      return Optional.of(startStore.apply(() -> ports.startStore(
           config.engine(),
           config.clientTls(),
-          failure,
+          abandoned,
           this::placementHealth,
           registration,
-          localMember()));
+          localMember())));
     } catch (StoreStartException e) {
+      if (abandoned.isDone() && !failure.isDone()) {
+        return Optional.empty();
+      }
       if (AdmissionRule.Refusal.in(String.valueOf(e.getMessage())).isPresent() && isUnused()) {
         // The directory stays usable for the cluster that the operator has meant.
         directory.write(ServerIdentity.empty(identity.incarnation(), Stage.NEW));
@@ -172,7 +192,7 @@ public final class ServerNode implements AutoCloseable {
 
   private DiscoveryService discoveryService(String generatedKey) {
     return new DiscoveryService(
-        config.cluster(), directory, registration, () -> placement, generatedKey);
+        config.cluster(), directory, registration, volume, () -> placement, generatedKey);
   }
 
   private LocalMember localMember() {
@@ -256,7 +276,7 @@ public final class ServerNode implements AutoCloseable {
     PlacementNode node = PlacementNode.start(
         member,
         provided,
-        new SharedPorts(clientAddress, this::servePeers, ports.forClients()::set));
+        new SharedPorts(clientAddress, this::servePeers, ports.forClients()::set, volume.plan()));
     placement = Optional.of(node);
     Futures.ignore(node.failure()
         .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason))));

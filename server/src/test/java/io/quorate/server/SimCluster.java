@@ -310,8 +310,6 @@ final class SimCluster {
         .filter(old -> isInService(listing, server))
         .noneMatch(old -> voters.contains(old.getPlacementId())
             || (leader.replicas().contains(old.getStoreId())
-                && leader.connected().stream()
-                    .noneMatch(other -> other.disk.store == old.getStoreId())
                 && !leader.replicas().contains(server.disk.store)
                 && leader.replicas().size() <= 3));
   }

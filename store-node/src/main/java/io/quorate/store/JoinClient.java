@@ -72,7 +72,7 @@ final class JoinClient {
           + " belongs to a store of cluster "
           + EnvelopeCheck.hex(identity.clusterId()) + ", but the placement driver at " + config.pd()
           + " serves cluster " + EnvelopeCheck.hex(cluster)
-          + ": set --pd to the right cluster, or use an empty --data-dir");
+          + ": set --pd to the right cluster, or use a new --data-dir");
     }
     placement.identify(
         identity.joined() ? identity.clusterId() : cluster, self.id().value(), self.incarnation());

@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.api.Internal;
+import io.quorate.failure.Advice;
 import io.quorate.file.Checksums;
 import io.quorate.model.StoreId;
 import java.util.HashMap;
@@ -81,7 +82,7 @@ public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
 
   private static StoreStartException corruption(String file) {
     return new StoreStartException(
-        file
-            + " is corrupt (checksum mismatch): retire this store and start a new one with an empty directory");
+        file + " is corrupt (checksum mismatch): put an intact copy of it back. "
+            + Advice.NEW_DIRECTORY);
   }
 }

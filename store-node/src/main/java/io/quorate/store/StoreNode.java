@@ -45,6 +45,7 @@ import io.quorate.store.placement.PlacementCommandLoop;
 import io.quorate.store.placement.PlacementOracle;
 import io.quorate.store.placement.RecoveryOrders;
 import io.quorate.store.placement.RegionReporter;
+import io.quorate.store.placement.RestoredRegionLoop;
 import io.quorate.store.placement.SaturationReport;
 import io.quorate.store.placement.StoreSpace;
 import io.quorate.store.relay.ClientPortLoop;
@@ -214,7 +215,8 @@ public final class StoreNode implements AutoCloseable {
   /** Starts the regions, then the services for clients, then the background work. */
   private void serve() {
     ports.peers().serve(engine.raft().transportService());
-    engine.start();
+    RestoredRegionLoop.startEngine(engine, identity.store(), process.owner().restorePlan())
+        .ifPresent(parts::push);
     serveSdk();
     serveEtcd();
     heartbeats.start(placement);

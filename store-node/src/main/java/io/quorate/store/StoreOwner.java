@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.quorate.api.Internal;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMember;
 import java.util.List;
 import java.util.Optional;
@@ -45,4 +46,9 @@ public interface StoreOwner {
    * Returns the members of etcd's API as PD has last reported them; empty if they are not known.
    */
   List<ServerMember> knownMembers();
+
+  /** Returns the plan of the last restore of all volumes; it is empty if there was none. */
+  default RestorePlan restorePlan() {
+    return RestorePlan.getDefaultInstance();
+  }
 }

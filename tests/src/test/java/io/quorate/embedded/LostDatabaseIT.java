@@ -43,6 +43,6 @@ class LostDatabaseIT {
     assertThatThrownBy(() -> cluster.startStore(1))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("is missing")
-        .hasMessageContaining("Start with an empty directory");
+        .hasMessageContaining("move the directory aside");
   }
 }

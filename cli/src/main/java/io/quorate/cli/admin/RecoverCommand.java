@@ -4,11 +4,10 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.client.placement.PlacementClient;
-import io.quorate.client.placement.RecoveryClient;
+import io.quorate.client.QuorateClient;
 import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
 import io.quorate.proto.RecoveryResponse;
-import io.quorate.proto.StuckRegion.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description =
-        "Recover from permanent data loss: regions without a majority, or lost placement data.",
-    subcommands = RecoverPdCommand.class)
+        "Recover from permanent data loss: regions without a majority, lost placement data, or restored volumes.",
+    subcommands = {RecoverPdCommand.class, RecoverVolumesCommand.class})
 public final class RecoverCommand implements Runnable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(8);
@@ -38,14 +37,15 @@ public final class RecoverCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "a command is missing: show, regions or pd");
+    throw new ParameterException(
+        spec.commandLine(), "a command is missing: show, regions, pd or volumes");
   }
 
   @Command(
       name = "show",
       description = {
         "Prints the regions without a majority, the state of their surviving replicas, and what would be lost.",
-        "Changes nothing. Exits with 1 if there is such a region."
+        "Changes nothing. Exits with 1 if there is such a region, or if other keys cannot be read."
       })
   int show(
       @Mixin ClientOptions cluster,
@@ -58,18 +58,18 @@ public final class RecoverCommand implements Runnable {
                   "Stores that are assumed to be lost. Default: all stores without heartbeats.")
           @Nullable
           List<Long> lost) {
-    RecoveryResponse found =
-        cluster.withPlacement(pd -> reported(pd.recovery(), ids(lost), REPORT_TIMEOUT));
+    RecoveryFindings found = cluster.withOperator(client -> inspect(client, ids(lost)));
     RecoveryTable table = new RecoveryTable(cluster);
     output.print(table.json(found), out -> table.print(out, found));
-    return found.getStuck() == 0 ? ExitCode.OK : ExitCode.NO;
+    return found.isWhole() ? ExitCode.OK : ExitCode.NO;
   }
 
   @Command(
       name = "regions",
       description = {
         "Removes lost stores permanently and recovers each region that lost its majority from its surviving replicas.",
-        "Without --accept-data-loss it only prints what would be done. The stores can never rejoin with their data."
+        "Without --accept-data-loss it only prints what would be done. The stores can never rejoin with their data.",
+        "Exits with 0 only after it has read from every range of keys."
       })
   int regions(
       @Mixin ClientOptions cluster,
@@ -93,63 +93,68 @@ public final class RecoverCommand implements Runnable {
                   "Maximum time to wait until all regions are available. Default: ${DEFAULT-VALUE}.")
           Duration timeout) {
     RecoveryTable table = new RecoveryTable(cluster);
-    RecoveryResponse left = cluster.withPlacement(pd -> accepted
-        ? recover(cluster, pd, ids(lost), timeout, table)
-        : reported(pd.recovery(), ids(lost), REPORT_TIMEOUT));
+    RecoveryFindings left = cluster.withOperator(client -> accepted
+        ? recover(cluster, client, ids(lost), timeout, table)
+        : inspect(client, ids(lost)));
     output.print(table.json(left), out -> {
       table.print(out, left);
       if (!accepted) {
         out.println("nothing was changed: add --accept-data-loss to remove the stores");
       }
     });
-    return accepted && left.getStuck() == 0 ? ExitCode.OK : ExitCode.NO;
+    return accepted && left.isWhole() ? ExitCode.OK : ExitCode.NO;
   }
 
-  private RecoveryResponse recover(
+  private RecoveryFindings recover(
       ClientOptions cluster,
-      PlacementClient pd,
+      QuorateClient client,
       List<StoreId> lost,
       Duration timeout,
       RecoveryTable table) {
-    RecoveryResponse before = reported(pd.recovery(), lost, REPORT_TIMEOUT);
-    table.print(spec.commandLine().getErr(), before);
+    table.print(spec.commandLine().getErr(), inspect(client, lost));
     spec.commandLine().getErr().flush();
-    PlacementChange.await(pd.recovery().giveUp(lost));
+    PlacementChange.await(client.placement().recovery().giveUp(lost));
     cluster.markWritten(
         "the stores were removed and the recovery continues: see 'quorate recover show'");
-    return poll(pd.recovery(), lost, timeout, RecoverCommand::isDone);
-  }
-
-  /** Returns whether the remaining regions cannot be recovered by waiting. */
-  private static boolean isDone(RecoveryResponse now) {
-    return now.getRegionsList().stream()
-        .allMatch(region -> region.getState() == State.GONE || region.getState() == State.BLOCKED);
-  }
-
-  private static RecoveryResponse reported(
-      RecoveryClient recovery, List<StoreId> lost, Duration timeout) {
-    return poll(
-        recovery,
-        lost,
-        timeout,
-        now ->
-            now.getRegionsList().stream().noneMatch(region -> region.getState() == State.WAITING));
-  }
-
-  private static RecoveryResponse poll(
-      RecoveryClient recovery,
-      List<StoreId> lost,
-      Duration timeout,
-      Predicate<RecoveryResponse> done) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
-      RecoveryResponse now = recovery.show(lost).join();
-      if (done.test(now) || System.nanoTime() - deadline >= 0) {
+      RecoveryFindings now = poll(
+          client, lost, Duration.ofNanos(deadline - System.nanoTime()), RecoveryFindings::isFinal);
+      if (!now.isWhole() && now.isFinal()) {
+        // A recovered region may have just split off one that has not been reported yet.
+        now = poll(client, lost, REPORT_TIMEOUT, later -> later.isWhole() || !later.isFinal());
+      }
+      if (now.isFinal() || System.nanoTime() - deadline >= 0) {
         return now;
       }
-      new CompletableFuture<Void>()
-          .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
+    }
+  }
+
+  private static RecoveryFindings inspect(QuorateClient client, List<StoreId> lost) {
+    return poll(client, lost, REPORT_TIMEOUT, RecoveryFindings::isReported);
+  }
+
+  private static RecoveryFindings poll(
+      QuorateClient client,
+      List<StoreId> lost,
+      Duration timeout,
+      Predicate<RecoveryFindings> done) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try (RangeProbe probe = new RangeProbe(client)) {
+      while (true) {
+        RecoveryResponse stuck = client.placement().recovery().show(lost).join();
+        RecoveryFindings now = new RecoveryFindings(
+            stuck,
+            probe.unreadable(stuck.getRegionsList().stream()
+                .map(region -> Wire.range(region.getRegion().getRange()))
+                .toList()));
+        if (done.test(now) || System.nanoTime() - deadline >= 0) {
+          return now;
+        }
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+            .join();
+      }
     }
   }
 

@@ -21,7 +21,16 @@ final class RecoveryTable {
     this.cluster = cluster;
   }
 
-  void print(PrintWriter out, RecoveryResponse found) {
+  void print(PrintWriter out, RecoveryFindings found) {
+    print(out, found.stuck());
+    found.unreadable().forEach(range -> out.println("cannot be read: " + keys(range)));
+    if (!found.unreadable().isEmpty()) {
+      out.println(
+          "if all surviving stores run and all others are in --lost-stores, only a backup has these keys");
+    }
+  }
+
+  private void print(PrintWriter out, RecoveryResponse found) {
     String lost = found.getLostStoresList().isEmpty()
         ? "no store is lost"
         : "lost stores: "
@@ -42,7 +51,7 @@ final class RecoveryTable {
             "%-8s %-12s %-17s %-40s %s%s%n",
             region.getRegion().getRegionId(),
             region.getState(),
-            region.getWritesMayBeLost() ? "may be missing" : "all there",
+            "may be missing",
             region.getSurvivorsList().stream()
                 .map(RecoveryTable::survivor)
                 .collect(Collectors.joining("; ")),
@@ -63,21 +72,28 @@ final class RecoveryTable {
         + (range.isUnbounded() ? "∞" : cluster.text(range.end())) + ")";
   }
 
-  Map<String, Object> json(RecoveryResponse found) {
+  Map<String, Object> json(RecoveryFindings findings) {
+    RecoveryResponse found = findings.stuck();
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("lost_stores", List.copyOf(found.getLostStoresList()));
     json.put("stuck", found.getStuck());
     json.put("highest_revision", found.getHighestRevision());
     json.put("regions", found.getRegionsList().stream().map(this::json).toList());
+    json.put("unreadable", findings.unreadable().stream().map(this::json).toList());
+    return json;
+  }
+
+  private Map<String, Object> json(KeyRange range) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    cluster.put(json, "start", range.start());
+    cluster.put(json, "end", range.end());
     return json;
   }
 
   private Map<String, Object> json(StuckRegion region) {
     Map<String, Object> json = new LinkedHashMap<>();
-    KeyRange range = Wire.range(region.getRegion().getRange());
     json.put("region", region.getRegion().getRegionId());
-    cluster.put(json, "start", range.start());
-    cluster.put(json, "end", range.end());
+    json.putAll(json(Wire.range(region.getRegion().getRange())));
     json.put("state", region.getState().name());
     json.put("writes_may_be_lost", region.getWritesMayBeLost());
     json.put("note", region.getNote());

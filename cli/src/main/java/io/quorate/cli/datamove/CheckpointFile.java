@@ -44,7 +44,7 @@ record CheckpointFile(Path path) {
     if (FileStatus.exists(plan)) {
       FeedPlan.parse(Files.readString(plan), plan.toString())
           .requireSameSource(
-              source, "the consumer of " + path, "delete the file to begin with a new copy");
+              source, "the consumer of " + path, "move the file aside to begin with a new copy");
     }
     return Optional.of(Checkpoint.parse(Files.readString(path).strip()));
   }

@@ -1,5 +1,6 @@
 package io.quorate.placement.cluster;
 
+import io.quorate.failure.Advice;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import java.util.Map;
@@ -72,13 +73,14 @@ public record RegisterStore(StoreDescriptor store) implements PlacementRecord {
       return refused(
           ProposalResult.Reason.UNKNOWN_STORE,
           "store " + store.id()
-              + " does not belong to this cluster: set --pd to its own cluster, or start it with an empty data directory as a new store");
+              + " does not belong to this cluster: set --pd to its own cluster, or give it a new --data-dir");
     }
     if (known.incarnation() != store.incarnation()) {
       return refused(
           ProposalResult.Reason.UNKNOWN_STORE,
           "store " + store.id()
-              + " is registered with another incarnation: its data directory was replaced. Start it with an empty data directory as a new store");
+              + " is registered with another incarnation: its data directory was replaced. "
+              + Advice.NEW_DIRECTORY);
     }
     return isRetired(stores, store.id()) ? Optional.of(retired(store.id())) : Optional.empty();
   }
@@ -91,8 +93,7 @@ public record RegisterStore(StoreDescriptor store) implements PlacementRecord {
   private static ProposalResult.Refused retired(StoreId id) {
     return new ProposalResult.Refused(
         ProposalResult.Reason.UNKNOWN_STORE,
-        "store " + id
-            + " is retired: start it with an empty data directory to join as a new store");
+        "store " + id + " is retired, and can only join as a new store. " + Advice.NEW_DIRECTORY);
   }
 
   private Optional<ProposalResult.Refused> addressTaken(

@@ -43,6 +43,8 @@ import io.quorate.placement.node.security.PlacementAuthInterceptor;
 import io.quorate.placement.node.serve.PlacementService;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.registry.RegistryHost;
+import io.quorate.proto.LogPosition;
+import io.quorate.proto.RestorePlan;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
@@ -240,7 +242,7 @@ final class PlacementNodeAssembly {
     if (original.isPresent()) {
       throw new PlacementStartException("PD member " + config.memberId() + " runs at "
           + original.get() + ", so " + config.dataDir()
-          + " is a copy. To add a member, start it with a new --id and an empty --data-dir");
+          + " is a copy. To add a member, start it with a new --id and a new --data-dir");
     }
   }
 
@@ -269,9 +271,13 @@ final class PlacementNodeAssembly {
       PlacementGroup group, ScheduleHost schedules, ScheduleLoop scheduling, PlacementLoop loop) {
     open.push(loop);
     open.push(scheduling);
-    machine.attach(new GroupEvents(group, schedules, loop, failure));
+    machine.attach(new GroupEvents(group, schedules, loop, failure, restore()));
     loop.start();
     scheduling.start();
+  }
+
+  private RestorePlan restore() {
+    return shared.map(SharedPorts::restore).orElse(RestorePlan.getDefaultInstance());
   }
 
   private RaftHost openHost(RaftConfig raftConfig, RaftDatabase db, MemberAddresses addresses) {
@@ -292,6 +298,8 @@ final class PlacementNodeAssembly {
   private ReplicatedLog<ProposalResult> startGroup(
       MemberIdentityStore identity, RaftHost host, RaftDatabase db) {
     seedOnce(identity, host, db);
+    LogPosition required = restore().getPlacementRequiredLog();
+    host.recovery().setRequiredLog(GROUP, required.getTerm(), required.getIndex());
     if (identity.identity().joining()) {
       host.abstain(Long.MAX_VALUE);
     }
@@ -325,7 +333,7 @@ final class PlacementNodeAssembly {
 
   private PlacementStartException lostData(String finding) {
     return new PlacementStartException(finding + ". PD member " + config.memberId()
-        + " has lost data and must not use this directory again. " + MemberJoinLoop.REMEDY);
+        + " has lost data and cannot start with this directory. " + MemberJoinLoop.REMEDY);
   }
 
   private RaftConfig raftConfig(Identity identity) {

@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.quorate.api.Internal;
 import io.quorate.placement.node.security.PlacementAuthInterceptor;
 import io.quorate.placement.node.serve.CallThreads;
+import io.quorate.proto.RestorePlan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,13 +20,15 @@ import java.util.function.Consumer;
  * @param clientAddress advertised address of the client port
  * @param peers receives the methods for the peer port, which calls them on its event loops
  * @param clients the same for the client port
+ * @param restore plan of the last restore of all volumes; it is empty if there was none
  * @hidden
  */
 @Internal
 public record SharedPorts(
     String clientAddress,
     Consumer<Collection<ServerMethodDefinition<?, ?>>> peers,
-    Consumer<Collection<ServerMethodDefinition<?, ?>>> clients) {
+    Consumer<Collection<ServerMethodDefinition<?, ?>>> clients,
+    RestorePlan restore) {
   void serve(List<ServerServiceDefinition> services, Executor threads) {
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
     services.forEach(service -> methods.addAll(

@@ -457,7 +457,7 @@ public final class OracleHost {
     String message = "PD's revision is below a revision that a store has seen: PD is at "
         + revisionAllocation.window().counter()
         + ", the store has seen " + revisionAllocation.seen()
-        + ". PD's data was lost or restored from an old copy: restore the latest copy";
+        + ". PD's data was lost or restored from an old copy: restore the latest copy, or start PD with --rebuild";
     if (!revisionAllocation.ahead().isEmpty()) {
       LOG.error(
           "revision oracle rejected a request: term={} cause={}",

@@ -158,6 +158,22 @@ public record RebuildPlan(
         missing);
   }
 
+  /** Returns this plan with an id that only the log of a region without a leader names. */
+  public RebuildPlan withId(long id) {
+    long lastId = Math.max(record.lastId(), Math.min(ID_MAX - 1, id + ID_MARGIN));
+    return new RebuildPlan(
+        new RestoreCluster(
+            record.clusterId(),
+            record.featureLevel(),
+            record.lastStoreId(),
+            lastId,
+            record.marks(),
+            record.stores()),
+        regions,
+        holes,
+        missing);
+  }
+
   private static ClusterImage.Marks marks(long bound, long compacted) {
     // Previous terms are at most the bound of the last rebuild plus the elections since, far below
     // this bound.

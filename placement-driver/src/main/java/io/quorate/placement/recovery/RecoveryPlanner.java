@@ -12,11 +12,13 @@ import io.quorate.placement.recovery.StuckRegion.State;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds the regions that lost the majority of their voters, and plans how each continues with its
@@ -35,6 +37,11 @@ public final class RecoveryPlanner {
   /** Regions created by splits that PD does not know yet. */
   private final List<RegionDescriptor> unreported = new ArrayList<>();
 
+  /** Reported regions with another range than PD knows, and regions that a log will create. */
+  private final List<RegionDescriptor> changed = new ArrayList<>();
+
+  private final Map<RegionId, RegionDescriptor> unborn = new TreeMap<>();
+  private final Map<Long, RegionDescriptor> joint;
   private final Set<StoreId> lost;
   private final Map<RegionId, Map<StoreId, Optional<Survivor>>> reports;
 
@@ -50,17 +57,41 @@ public final class RecoveryPlanner {
       Collection<RegionDescriptor> regions,
       Set<StoreId> lost,
       Map<RegionId, Map<StoreId, Optional<Survivor>>> reports) {
+    this(regions, lost, reports, List.of(), Map.of());
+  }
+
+  /**
+   * Prepares the plan with the changes that the survivors' logs have not completed.
+   *
+   * @param children regions that unapplied splits will create
+   * @param joint by replica id: the region with its next members, if that log ends in a joint
+   *     configuration
+   */
+  public RecoveryPlanner(
+      Collection<RegionDescriptor> regions,
+      Set<StoreId> lost,
+      Map<RegionId, Map<StoreId, Optional<Survivor>>> reports,
+      Collection<RegionDescriptor> children,
+      Map<Long, RegionDescriptor> joint) {
+    this.joint = joint;
     for (RegionDescriptor region : regions) {
       known.put(region.id(), region);
       byStart.put(region.range().start(), region);
     }
     this.lost = lost;
     this.reports = reports;
-    reports.forEach((id, reported) -> {
-      if (!known.containsKey(id)) {
-        newest(id, reported).ifPresent(unreported::add);
+    reports.forEach((id, reported) -> newest(id, reported).ifPresent(region -> {
+      RegionDescriptor listed = known.get(id);
+      if (listed == null) {
+        unreported.add(region);
+      } else if (!listed.range().equals(region.range())) {
+        changed.add(region);
       }
-    });
+    }));
+    children.stream()
+        .filter(child -> replicas(child.id()).isEmpty())
+        .forEach(child -> unborn.put(child.id(), child));
+    changed.addAll(unborn.values());
   }
 
   /** Returns all regions without a majority, ordered by id. */
@@ -69,6 +100,22 @@ public final class RecoveryPlanner {
     known.keySet().forEach(region -> evaluate(region).ifPresent(found -> stuck.put(region, found)));
     unreported.forEach(
         region -> evaluate(region.id()).ifPresent(found -> stuck.put(region.id(), found)));
+    for (RegionDescriptor child : unborn.values()) {
+      StuckRegion found = stuck.get(child.id());
+      if (found == null
+          ? !known.containsKey(child.id()) && isStuck(child, lost)
+          : found.state() == State.GONE) {
+        stuck.put(
+            child.id(),
+            new StuckRegion(
+                child,
+                State.RECOVERABLE,
+                List.of(),
+                true,
+                "is split off when its parent is recovered",
+                Optional.empty()));
+      }
+    }
     List<StuckRegion> plan = new ArrayList<>();
     for (StuckRegion region : stuck.values()) {
       StuckRegion evaluated = withOrder(region, stuck);
@@ -92,9 +139,7 @@ public final class RecoveryPlanner {
                 && other.range().contains(descriptor.range()));
   }
 
-  /**
-   * The regions that a store should report on: those without a majority that have a replica there.
-   */
+  /** Returns whether the voters have no majority without these stores. */
   public static boolean isStuck(RegionDescriptor region, Set<StoreId> lost) {
     long voters = voters(region);
     long lostVoters = region.peers().stream()
@@ -114,25 +159,23 @@ public final class RecoveryPlanner {
   private Optional<StuckRegion> evaluate(RegionId id) {
     Map<StoreId, Optional<Survivor>> reported = reports.getOrDefault(id, Map.of());
     Optional<RegionDescriptor> newest = newest(id, reported);
-    if (newest.isEmpty() || !isStuck(newest.get(), lost)) {
+    if (newest.isEmpty()) {
       return Optional.empty();
     }
     RegionDescriptor region = newest.get();
-    List<Survivor> survivors = new ArrayList<>();
-    List<StoreId> silent = new ArrayList<>();
-    for (Peer peer : region.peers()) {
-      Optional<Survivor> report = reported.get(peer.store());
-      if (lost.contains(peer.store())) {
-        continue;
-      }
-      if (report == null) {
-        silent.add(peer.store());
-      } else {
-        report.filter(one -> one.replica() == peer.replica()).ifPresent(survivors::add);
-      }
+    List<StoreId> silent = region.peers().stream()
+        .map(Peer::store)
+        .filter(store -> !lost.contains(store) && !reported.containsKey(store))
+        .toList();
+    List<Survivor> replicas = replicas(id);
+    if (!isStuck(region, lost) && !(silent.isEmpty() && cannotElect(region, replicas))) {
+      return Optional.empty();
     }
-    survivors.sort(Survivor.MOST_UP_TO_DATE);
-    boolean loss = mayMissWrites(region, survivors);
+    List<Survivor> survivors = replicas.stream()
+        .filter(one -> one.equals(replicas.get(0)) || canElect(one, replicas.get(0)))
+        .toList();
+    // No count of survivors rules a loss out: the lost voters may have removed one of them.
+    boolean loss = true;
     if (!silent.isEmpty()) {
       return Optional.of(new StuckRegion(
           region,
@@ -147,6 +190,57 @@ public final class RecoveryPlanner {
             ? new StuckRegion(
                 region, State.GONE, survivors, true, "no replica survived", Optional.empty())
             : new StuckRegion(region, State.RECOVERABLE, survivors, loss, "", Optional.empty()));
+  }
+
+  /** Returns the reported replicas, including former members, the best first. */
+  private List<Survivor> replicas(RegionId id) {
+    return reports.getOrDefault(id, Map.of()).values().stream()
+        .flatMap(Optional::stream)
+        .filter(one -> !lost.contains(one.store()))
+        .sorted(Comparator.comparingLong(Survivor::logTerm)
+            .thenComparingLong(Survivor::logIndex)
+            .thenComparing(RecoveryPlanner::mayCampaign)
+            .reversed()
+            .thenComparing(Survivor::store))
+        .toList();
+  }
+
+  /**
+   * Returns whether the loss keeps the best replica from being elected. It needs a majority of each
+   * configuration at the end of its own log, and a replica without data does not vote.
+   */
+  private boolean cannotElect(RegionDescriptor newest, List<Survivor> replicas) {
+    if (replicas.isEmpty() || replicas.stream().anyMatch(Survivor::leading)) {
+      return false;
+    }
+    Survivor best =
+        replicas.stream().filter(RecoveryPlanner::mayCampaign).findFirst().orElse(replicas.get(0));
+    Set<StoreId> absent = new HashSet<>(lost);
+    // These refuse their votes, since their logs are newer.
+    replicas.subList(0, replicas.indexOf(best)).forEach(one -> absent.add(one.store()));
+    reports.getOrDefault(newest.id(), Map.of()).forEach((store, report) -> {
+      if (report.isEmpty()) {
+        absent.add(store);
+      }
+    });
+    return Stream.of(best.region(), joint.getOrDefault(best.replica(), best.region()))
+        .anyMatch(members -> isStuck(members, absent)
+            && members.peers().stream().anyMatch(peer -> lost.contains(peer.store())));
+  }
+
+  /** A replica refuses the pre-votes of a candidate that its log does not list as a voter. */
+  private static boolean canElect(Survivor voter, Survivor candidate) {
+    return mayCampaign(candidate)
+        && isVoter(candidate, voter.region())
+        && isVoter(voter, candidate.region());
+  }
+
+  private static boolean mayCampaign(Survivor replica) {
+    return isVoter(replica, replica.region());
+  }
+
+  private static boolean isVoter(Survivor replica, RegionDescriptor region) {
+    return region.peers().contains(new Peer(replica.store(), replica.replica(), PeerRole.VOTER));
   }
 
   private Optional<RegionDescriptor> newest(
@@ -164,24 +258,11 @@ public final class RecoveryPlanner {
   }
 
   /**
-   * Returns whether acknowledged writes may be missing on all survivors. This is possible only if
-   * the voters without them include a majority.
-   */
-  private static boolean mayMissWrites(RegionDescriptor region, List<Survivor> survivors) {
-    long voters = voters(region);
-    long here = region.peers().stream()
-        .filter(peer -> peer.role() == PeerRole.VOTER)
-        .filter(peer -> survivors.stream().anyMatch(one -> one.replica() == peer.replica()))
-        .count();
-    return here + majority(voters) <= voters;
-  }
-
-  /**
    * Lets the region go on in the range of its best survivor, unless others go on to own a part of
    * that by a later version.
    */
   private StuckRegion withOrder(StuckRegion region, Map<RegionId, StuckRegion> stuck) {
-    if (region.state() != State.RECOVERABLE) {
+    if (region.state() != State.RECOVERABLE || region.survivors().isEmpty()) {
       return region;
     }
     Survivor best = region.survivors().get(0);
@@ -227,7 +308,10 @@ public final class RecoveryPlanner {
       return false;
     }
     RegionDescriptor next = overlapping != null && overlapping.state() == State.RECOVERABLE
-        ? overlapping.survivors().get(0).region()
+        ? overlapping.survivors().stream()
+            .map(Survivor::region)
+            .findFirst()
+            .orElse(overlapping.region())
         : newest(other.id(), reports.getOrDefault(other.id(), Map.of())).orElse(other);
     return next.range().overlaps(range);
   }
@@ -245,6 +329,7 @@ public final class RecoveryPlanner {
       others.add(other);
     }
     others.addAll(unreported);
+    others.addAll(changed);
     others.removeIf(
         other -> other.id().equals(descriptor.id()) || !other.range().overlaps(descriptor.range()));
     return others;

@@ -7,11 +7,11 @@ import java.util.Comparator;
 /**
  * A surviving replica that can continue its region, as reported by its store.
  *
- * @param region descriptor as the replica knows it
+ * @param region descriptor at the end of the replica's log
  * @param logTerm term of the last log entry
  * @param logIndex index of the last log entry
  * @param applied index of the last applied entry
- * @param revision newest applied revision
+ * @param revision greatest revision in its data or log
  */
 public record Survivor(
     StoreId store,

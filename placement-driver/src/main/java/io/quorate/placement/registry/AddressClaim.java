@@ -107,14 +107,14 @@ public sealed interface AddressClaim {
       return reported.hasStats() && !reported.getStats().getStopping()
           ? new Undecided(
               "store " + store.id() + " still sends heartbeats from " + registered
-                  + ". If this data directory is a copy, start this process with an empty --data-dir and its own addresses")
+                  + ". If this data directory is a copy, start this process with a new --data-dir and its own addresses")
           : new Free();
     }
     String holder = "store " + store.id() + " is registered at " + registered;
     return reported.hasStats() && waited.minus(silence).compareTo(LATE_HEARTBEATS) > 0
         ? new Taken(
             holder
-                + " and is up, so this data directory is a copy: start this process with an empty --data-dir")
+                + " and is up, so this data directory is a copy: start this process with a new --data-dir")
         : new Undecided(holder + ", and may still run there");
   }
 

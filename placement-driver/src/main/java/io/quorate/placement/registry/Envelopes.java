@@ -1,5 +1,6 @@
 package io.quorate.placement.registry;
 
+import io.quorate.failure.Advice;
 import io.quorate.model.GivenUp;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreDescriptor;
@@ -26,7 +27,8 @@ public final class Envelopes {
       return error(
           PlacementError.Code.GIVEN_UP,
           "store " + sender.id()
-              + " was removed permanently and its regions were recovered without it: start it with an empty data directory to join as a new store");
+              + " was removed permanently and its regions were recovered without it. "
+              + Advice.NEW_DIRECTORY);
     }
     return envelope.getClusterId() == 0
         ? error(
@@ -70,19 +72,20 @@ public final class Envelopes {
       return error(
           PlacementError.Code.UNKNOWN_STORE,
           "store " + envelope.getFromStore()
-              + " has not joined this cluster: join first, with an empty data directory");
+              + " has not joined this cluster: check --pd, or join with a new --data-dir");
     }
     if (known.incarnation() != envelope.getFromIncarnation()) {
       return error(
           PlacementError.Code.UNKNOWN_STORE,
           "store " + known.id()
-              + " joined with another incarnation: its data directory was replaced or copied. Start it with an empty data directory as a new store");
+              + " joined with another incarnation: its data directory was replaced or copied. "
+              + Advice.NEW_DIRECTORY);
     }
     if (known.state() == StoreDescriptor.State.RETIRED) {
       return error(
           PlacementError.Code.UNKNOWN_STORE,
-          "store " + known.id()
-              + " is retired: start it with an empty data directory to join as a new store");
+          "store " + known.id() + " is retired, and can only join as a new store. "
+              + Advice.NEW_DIRECTORY);
     }
     return Optional.empty();
   }

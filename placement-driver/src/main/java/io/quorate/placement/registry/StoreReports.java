@@ -243,4 +243,9 @@ public final class StoreReports {
         .map(StoreDescriptor::id)
         .toList();
   }
+
+  /** Returns the stores that have reported a replica of the region. */
+  public List<StoreId> holders(RegionId region) {
+    return ids().stream().filter(store -> held(store).containsKey(region)).toList();
+  }
 }

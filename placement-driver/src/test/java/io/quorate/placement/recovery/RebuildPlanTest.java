@@ -117,4 +117,14 @@ class RebuildPlanTest {
     assertThat(image.with(plan(List.of(), 1).record()).proposalResult())
         .isInstanceOf(ProposalResult.Refused.class);
   }
+
+  @Test
+  void idsContinueAboveThoseThatOnlyALogNames() {
+    RebuildPlan plan = RebuildPlan.of(new RebuildPlan.Told(1, List.of(), List.of(), 10, 0, 0));
+    long assignedAfterAnEarlierRebuild = plan.record().lastId() + 5;
+
+    assertThat(plan.withId(assignedAfterAnEarlierRebuild).record().lastId())
+        .isGreaterThan(assignedAfterAnEarlierRebuild);
+    assertThat(plan.withId(0).record().lastId()).isEqualTo(plan.record().lastId());
+  }
 }

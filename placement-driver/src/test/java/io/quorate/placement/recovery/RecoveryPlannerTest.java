@@ -95,8 +95,8 @@ class RecoveryPlannerTest {
         .extracting(Survivor::store)
         .containsExactly(new StoreId(4), new StoreId(1));
     assertThat(stuck.order().orElseThrow().voters()).hasSize(2);
-    // Three of four voters had acknowledged each write, so one of these two has it.
-    assertThat(stuck.writesMayBeLost()).isFalse();
+    // The lost voters may have removed store 1, and were then a majority of three.
+    assertThat(stuck.writesMayBeLost()).isTrue();
   }
 
   @Test
@@ -162,5 +162,76 @@ class RecoveryPlannerTest {
     assertThat(plan(whole))
         .extracting(StuckRegion::state)
         .containsExactly(State.RECOVERABLE, State.RECOVERABLE);
+  }
+
+  @Test
+  void jointConfigurationNeedsBothMajorities() {
+    RegionDescriptor alone = region(1, "", "", 1, 1, 1);
+    report(1, alone, 2, 90);
+
+    assertThat(new RecoveryPlanner(
+                List.of(alone),
+                LOST,
+                reports,
+                List.of(),
+                Map.of(11L, region(1, "", "", 1, 2, 1, 2)))
+            .plan())
+        .extracting(StuckRegion::state)
+        .containsExactly(State.RECOVERABLE);
+  }
+
+  @Test
+  void voterWithoutDataDoesNotCompleteAMajority() {
+    RegionDescriptor region = region(1, "", "", 1, 1, 1, 2, 4);
+    report(1, region, 2, 90);
+    assertThat(plan(region)).isEmpty();
+    reportNothing(4, 1);
+
+    assertThat(plan(region).get(0).order().orElseThrow().voters())
+        .containsExactly(Peer.voter(1, 11));
+  }
+
+  @Test
+  void formerMemberContinuesIfItHasTheOnlyData() {
+    report(1, region(1, "", "", 1, 1, 1, 2, 3), 2, 90);
+
+    assertThat(plan(region(1, "", "", 1, 2, 2, 3)).get(0).order().orElseThrow().voters())
+        .containsExactly(Peer.voter(1, 11));
+  }
+
+  @Test
+  void survivorThatDoesNotKnowTheBestOneGetsNoVote() {
+    RegionDescriptor region = region(1, "", "", 1, 3, 1, 2, 3, 4);
+    report(1, region(1, "", "", 1, 1, 1, 2, 3), 2, 80);
+    report(4, region, 2, 90);
+
+    assertThat(plan(region).get(0).order().orElseThrow().voters())
+        .containsExactly(Peer.voter(4, 14));
+  }
+
+  @Test
+  void childOfAnUnappliedSplitIsNotLost() {
+    RegionDescriptor child = region(2, "", "m", 2, 1, 1, 2, 3);
+    RegionDescriptor parent = region(1, "m", "", 2, 1, 1, 2, 3);
+    report(1, parent, 2, 90);
+    reportNothing(1, 2);
+
+    for (List<RegionDescriptor> known :
+        List.of(List.of(child, parent), List.<RegionDescriptor>of())) {
+      List<StuckRegion> plan =
+          new RecoveryPlanner(known, LOST, reports, List.of(child), Map.of()).plan();
+      assertThat(plan).extracting(StuckRegion::state).containsOnly(State.RECOVERABLE);
+      assertThat(plan)
+          .extracting(region -> region.order().isPresent())
+          .containsExactly(true, false);
+    }
+  }
+
+  @Test
+  void replicaWhoseLogEndsWithItsRemovalContinuesAlone() {
+    report(1, region(1, "", "", 1, 2, 2, 3, 4), 2, 90);
+    report(4, region(1, "", "", 1, 1, 1, 2, 3, 4), 2, 80);
+
+    assertThat(plan().get(0).order().orElseThrow().voters()).containsExactly(Peer.voter(1, 11));
   }
 }

@@ -184,6 +184,12 @@ final class GroupRequests {
       return;
     }
     if (request instanceof RequestVoteRequest vote) {
+      if (!host.participation()
+          .mayElect(group.id(), vote.getLastLogTerm(), vote.getLastLogIndex())) {
+        responder.refuse(
+            callId, "group=" + group.id() + " has a newer log on another restored volume");
+        return;
+      }
       response = group.elections().vote(vote);
     } else if (request instanceof TimeoutNowRequest now) {
       response = node.handleTimeoutNowRequest(

@@ -78,7 +78,7 @@ final class MembershipTracker {
 
   private void follow(LogManager entries, LogId id, Configuration configuration) {
     Membership now = peers.toMembership(configuration);
-    if (now.equals(membership)) {
+    if (now.equals(membership) || isRevertedRemoval(entries, now)) {
       return;
     }
     boolean promoted = membership.learners().contains(self) && now.voters().contains(self);
@@ -92,5 +92,23 @@ final class MembershipTracker {
     } else {
       machine.membership(id.getIndex(), id.getTerm(), now);
     }
+  }
+
+  /**
+   * A replica whose log ends with its removal may be the last one with data. Only a recovery entry
+   * lists it again, as the only voter.
+   */
+  private boolean isRevertedRemoval(LogManager entries, Membership next) {
+    return isMember(membership)
+        && !isMember(next)
+        && entries
+            .getConfiguration(entries.getLastLogIndex())
+            .getConf()
+            .getPeers()
+            .equals(List.of(peers.toPeer(self)));
+  }
+
+  private boolean isMember(Membership members) {
+    return members.voters().contains(self) || members.learners().contains(self);
   }
 }

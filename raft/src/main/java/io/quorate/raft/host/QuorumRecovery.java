@@ -1,7 +1,6 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -9,15 +8,17 @@ import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.host.election.Participation;
 import io.quorate.raft.host.timer.HostTimers;
 import io.quorate.raft.jraft.JraftFields;
+import io.quorate.raft.storage.DatabaseReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,13 +39,15 @@ public final class QuorumRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumRecovery.class);
   private static final long CHECK_MILLIS = 100;
   private static final int CHECKS_MAX = 100;
-  private static final int SEARCHED_ENTRIES_MAX = 1_000;
 
   private final Map<Long, Group> groups;
   private final Executor waiting;
   private final HostTimers timers;
+  private final Participation participation;
 
-  QuorumRecovery(Map<Long, Group> groups, Executor waiting, HostTimers timers) {
+  QuorumRecovery(
+      Map<Long, Group> groups, Executor waiting, HostTimers timers, Participation participation) {
+    this.participation = participation;
     this.groups = groups;
     this.waiting = waiting;
     this.timers = timers;
@@ -65,35 +68,27 @@ public final class QuorumRecovery {
   }
 
   /**
-   * Searches the last 1,000 entries that are not applied yet, from the end of the log. A replica
-   * without a leader does not know which entries are committed, so after a crash it may have
-   * applied much less than it had before.
+   * Passes the entries after an index to the visitor, up to the given end.
    *
-   * @param match returns a result for the data of an entry, or empty to continue the search
+   * @return false if the replica has stopped, or its log was truncated meanwhile
    */
-  public <T> Optional<T> findLastUnapplied(GroupId id, Function<byte[], Optional<T>> match) {
+  public boolean readLog(
+      GroupId id, long after, LogEnd end, Consumer<DatabaseReader.Entry> visitor) {
     Group group = groups.get(id.value());
     if (group == null || !group.ready()) {
-      return Optional.empty();
+      return false;
     }
     LogManager entries = JraftFields.log(group.node());
-    long last = entries.getLastLogIndex();
-    for (long index = last;
-        index > Math.max(group.appliedIndex(), last - SEARCHED_ENTRIES_MAX);
-        index--) {
+    for (long index = Math.max(after + 1, entries.getFirstLogIndex());
+        index <= end.index();
+        index++) {
       LogEntry entry = entries.getEntry(index);
-      if (entry != null
-          && entry.getType() == EntryType.ENTRY_TYPE_DATA
-          && entry.getData().hasRemaining()) {
-        byte[] data = new byte[entry.getData().remaining()];
-        entry.getData().duplicate().get(data);
-        Optional<T> found = match.apply(data);
-        if (found.isPresent()) {
-          return found;
-        }
+      if (entry == null) {
+        return false;
       }
+      visitor.accept(DatabaseReader.Entry.of(entry, group.peers()));
     }
-    return Optional.empty();
+    return true;
   }
 
   /**
@@ -145,6 +140,15 @@ public final class QuorumRecovery {
         appendWhenLeading(group, first, CHECKS_MAX);
       }
     });
+  }
+
+  /**
+   * Refuses the votes for all candidates whose log ends before this entry. Older copies of a
+   * majority could otherwise overwrite the committed entries of a newer one. Call it before the
+   * replica can vote.
+   */
+  public void setRequiredLog(GroupId id, long term, long index) {
+    participation.setRequiredLog(id, term, index);
   }
 
   private void appendWhenLeading(Group group, byte[] first, int checks) {

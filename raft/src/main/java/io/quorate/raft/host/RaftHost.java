@@ -227,7 +227,7 @@ public final class RaftHost implements AutoCloseable {
 
   /** Returns the recovery for groups that lost the majority of their replicas. */
   public QuorumRecovery recovery() {
-    return new QuorumRecovery(groups, threads.elections(), timers);
+    return new QuorumRecovery(groups, threads.elections(), timers, participation);
   }
 
   /** Returns whether a replica of the group is running on this host. */

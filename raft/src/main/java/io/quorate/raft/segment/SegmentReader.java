@@ -28,11 +28,19 @@ public final class SegmentReader implements AutoCloseable {
    */
   public static SegmentReader open(Path directory, LongUnaryOperator logStart, long synced)
       throws IOException {
+    return open(directory, 0, logStart, synced);
+  }
+
+  /** Same, without the segments below a number. */
+  public static SegmentReader open(
+      Path directory, int oldest, LongUnaryOperator logStart, long synced) throws IOException {
     SegmentReader reader = new SegmentReader(logStart);
     try {
       for (int number : SegmentedLog.segmentsIn(directory)) {
-        reader.files.put(
-            number, SegmentFile.openReadOnly(number, SegmentedLog.path(directory, number)));
+        if (number >= oldest) {
+          reader.files.put(
+              number, SegmentFile.openReadOnly(number, SegmentedLog.path(directory, number)));
+        }
       }
       reader.recovery.read(reader.files.values(), synced);
     } catch (SegmentedLog.LossException e) {

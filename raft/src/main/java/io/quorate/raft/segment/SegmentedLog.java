@@ -172,6 +172,17 @@ public final class SegmentedLog implements AutoCloseable {
     return list(directory, SEGMENT).stream().map(SegmentedLog::number).toList();
   }
 
+  /**
+   * Deletes the segments of a closed log below a number. The next {@link #open} makes that durable.
+   */
+  public static void deleteBelow(Path directory, int oldest) throws IOException {
+    for (Path path : list(directory, SEGMENT)) {
+      if (number(path) < oldest) {
+        Files.delete(path);
+      }
+    }
+  }
+
   private static List<Path> list(Path directory, String suffix) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();

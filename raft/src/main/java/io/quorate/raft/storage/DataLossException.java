@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import io.quorate.api.Api;
+import io.quorate.failure.Advice;
 import java.nio.file.Path;
 
 /**
@@ -16,9 +17,9 @@ public final class DataLossException extends IllegalStateException {
   }
 
   private DataLossException(String finding) {
-    super(
-        finding
-            + ". Acknowledged writes are lost on this disk: do not use this directory again. Start with an empty directory as a new member, which copies the data from the others");
+    super(finding
+        + ". Acknowledged writes may be missing here: put back what was moved or not copied. "
+        + Advice.NEW_DIRECTORY);
     this.finding = finding;
   }
 

@@ -6,6 +6,7 @@ import io.quorate.concurrent.Termination;
 import io.quorate.file.FileStatus;
 import io.quorate.model.Bytes;
 import io.quorate.raft.GroupId;
+import io.quorate.raft.LogEnd;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.segment.SegmentReader;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -67,9 +69,27 @@ public final class DatabaseReader implements AutoCloseable {
    * A log entry.
    *
    * @param membership present for a configuration entry
+   * @param joint whether the previous members still count, too
    * @param data empty for an entry of Raft itself
    */
-  public record Entry(long index, long term, Optional<Membership> membership, Bytes data) {}
+  public record Entry(
+      long index, long term, Optional<Membership> membership, boolean joint, Bytes data) {
+    /** Converts an entry of jraft. */
+    public static Entry of(LogEntry stored, PeerIds peers) {
+      byte[] data = new byte[LogRecord.dataLength(stored)];
+      if (data.length > 0) {
+        stored.getData().duplicate().get(data);
+      }
+      return new Entry(
+          stored.getId().getIndex(),
+          stored.getId().getTerm(),
+          Optional.ofNullable(stored.getPeers())
+              .filter(voters -> !voters.isEmpty())
+              .map(voters -> peers.toMembership(voters, stored.getLearners())),
+          stored.getOldPeers() != null && !stored.getOldPeers().isEmpty(),
+          Bytes.wrap(data));
+    }
+  }
 
   private DatabaseReader(
       Deque<AutoCloseable> opened, RocksDB db, Map<String, ColumnFamilyHandle> families) {
@@ -100,6 +120,7 @@ public final class DatabaseReader implements AutoCloseable {
       if (FileStatus.isDirectory(log)) {
         SegmentReader segments = SegmentReader.open(
             log,
+            SegmentInventory.oldest(directory),
             group -> reader.bounds(new GroupId(group)).map(LogBounds::start).orElse(Long.MAX_VALUE),
             SyncedSequenceFile.read(log));
         opened.push(segments);
@@ -230,18 +251,30 @@ public final class DatabaseReader implements AutoCloseable {
     } catch (IOException e) {
       throw unreadable(RaftDatabase.LOG, e);
     }
-    return sealed.map(value -> entry(LogRecord.read(key, value, PEERS)));
+    return sealed.map(value -> Entry.of(LogRecord.read(key, value, PEERS), PEERS));
   }
 
-  private static Entry entry(LogEntry stored) {
-    byte[] data = new byte[LogRecord.dataLength(stored)];
-    stored.getData().duplicate().get(data);
-    return new Entry(
-        stored.getId().getIndex(),
-        stored.getId().getTerm(),
-        Optional.ofNullable(stored.getPeers())
-            .map(voters -> PEERS.toMembership(voters, stored.getLearners())),
-        Bytes.wrap(data));
+  /** Passes the entries after an index to the visitor, and returns the end of the log. */
+  public LogEnd readLog(GroupId group, long after, Consumer<Entry> visitor) {
+    GroupState state = state(group);
+    LogEnd end = state
+        .snapshot()
+        .map(base -> new LogEnd(base.term(), base.index(), after))
+        .orElse(new LogEnd(0, 0, after));
+    for (long index = Math.max(state.firstIndex(), Math.min(after + 1, state.lastIndex()));
+        index <= state.lastIndex();
+        index++) {
+      Entry entry = entry(group, index)
+          .orElseThrow(
+              () -> new IllegalStateException("the log of group " + group + " lacks an entry"));
+      if (index > after) {
+        visitor.accept(entry);
+      }
+      if (index > end.index()) {
+        end = new LogEnd(entry.term(), index, after);
+      }
+    }
+    return end;
   }
 
   private long lowestInSegments(GroupId group) {

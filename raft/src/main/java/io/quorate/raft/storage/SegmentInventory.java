@@ -80,6 +80,14 @@ final class SegmentInventory implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the number below which all segments of a closed database were released; 0 if it is not
+   * known. A copy onto an earlier copy of the directory keeps such files, possibly incomplete.
+   */
+  static int oldest(Path database) throws IOException {
+    return FileStatus.exists(database.resolve(FILE)) ? read(database).getInt(0) : 0;
+  }
+
   private static ByteBuffer read(Path database) throws IOException {
     byte[] bytes = Files.readAllBytes(database.resolve(FILE));
     ByteBuffer recorded = ByteBuffer.wrap(bytes);

@@ -90,6 +90,7 @@ final class SegmentStore implements AutoCloseable {
       SyncedSequenceFile syncMarker = SyncedSequenceFile.open(directory, synced);
       opened.push(syncMarker);
       long diskBytes = DiskSpace.of(directory).capacity();
+      SegmentedLog.deleteBelow(directory, SegmentInventory.oldest(database.directory()));
       SegmentedLog log = SegmentedLog.open(
           directory,
           sizes(config, diskBytes),

@@ -1,5 +1,6 @@
 package io.quorate.raft.transport;
 
+import io.quorate.failure.Advice;
 import io.quorate.model.Protocol;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.RaftFrame;
@@ -64,9 +65,9 @@ final class Handshake {
     }
     long known = others.incarnation(envelope.getFromStore());
     if (known != 0 && known != envelope.getFromIncarnation()) {
-      return Optional.of(
-          "store " + envelope.getFromStore()
-              + " is registered with another incarnation: its data directory was replaced. Start it with an empty data directory as a new store");
+      return Optional.of("store " + envelope.getFromStore()
+          + " is registered with another incarnation: its data directory was replaced. "
+          + Advice.NEW_DIRECTORY);
     }
     return Optional.empty();
   }

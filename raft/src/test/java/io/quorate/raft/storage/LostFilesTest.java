@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,7 +88,7 @@ class LostFilesTest {
       assertThatThrownBy(() -> LogFixture.openWithSmallSegments(image).close(), "without %s", lost)
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining(image.toString())
-          .hasMessageContaining("Start with an empty directory");
+          .hasMessageContaining("move the directory aside");
     }
     Files.move(away, lost);
   }
@@ -101,6 +102,29 @@ class LostFilesTest {
       assertRefusedWithout(segment);
     }
     assertRefusedWithout(image.resolve("raft-log"));
+    assertOpensWhole();
+  }
+
+  /** As two runs of rsync without --delete leave it. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void releasedSegmentsOfAnEarlierCopyAreIgnored(int released) throws Exception {
+    writeUpToSegment(1);
+    Path earlier = Files.move(image, directory.resolve("earlier"));
+    writeUpToSegment(released + SegmentStore.SEGMENTS, released);
+    try (Stream<Path> files = Files.walk(earlier)) {
+      for (Path file : files.toList()) {
+        Path target = image.resolve(earlier.relativize(file));
+        if (!Files.exists(target)) {
+          Files.copy(file, target);
+        }
+      }
+    }
+    image = Files.move(image, directory.resolve("db"));
+
+    try (DatabaseReader reader = DatabaseReader.open(directory)) {
+      assertThat(reader.logLoss()).isEmpty();
+    }
     assertOpensWhole();
   }
 
@@ -134,7 +158,7 @@ class LostFilesTest {
       Path away = Files.move(table, directory.resolve("away"));
       assertThatThrownBy(() -> RaftDatabase.open(image, families, config).close())
           .hasMessageContaining(table.getFileName().toString())
-          .hasMessageContaining("Start with an empty directory");
+          .hasMessageContaining("move the directory aside");
       Files.move(away, table);
     }
     RaftDatabase.open(image, families, config).close();

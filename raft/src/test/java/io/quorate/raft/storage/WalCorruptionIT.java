@@ -118,7 +118,7 @@ class WalCorruptionIT {
     assertThatThrownBy(() -> LogFixture.open(copy).close())
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining(copy.toString())
-        .hasMessageContaining("Start with an empty directory")
+        .hasMessageContaining("move the directory aside")
         .satisfies(
             refusal -> assertThat(String.valueOf(refusal.getMessage()).lines()).hasSize(1));
   }

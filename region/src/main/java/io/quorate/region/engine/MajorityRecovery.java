@@ -4,24 +4,31 @@ import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.model.Wire;
+import io.quorate.proto.ReplicaReport;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
-import io.quorate.region.command.LogCommands;
-import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.codec.ControlCodec;
-import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.serve.RegionHost;
+import io.quorate.region.storage.ReplayPreview;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 
 /**
  * Recovers regions that have lost the majority of their replicas. Reports the surviving replicas
- * and makes them the only members. Thread-safe. May read the end of a log from disk.
+ * and makes them the only members. Thread-safe. Reads the unapplied part of a log from disk.
  */
 public final class MajorityRecovery {
   private final StoreEngine engine;
+
+  /** The last report of each replica, since reading a log may take seconds. */
+  private final Map<RegionHost, ReplicaReport> reports =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   public MajorityRecovery(StoreEngine engine) {
     this.engine = engine;
@@ -30,7 +37,7 @@ public final class MajorityRecovery {
   /**
    * A replica of this store that can continue the region.
    *
-   * @param region descriptor, as this replica knows it
+   * @param region descriptor at the end of this replica's log
    * @param revision greatest revision in this replica's data or log
    */
   public record Survivor(
@@ -41,35 +48,55 @@ public final class MajorityRecovery {
    * if it waits for its first snapshot.
    */
   public Optional<Survivor> report(RegionId region) {
-    return engine
-        .region(region)
-        .filter(host -> host.failure().isEmpty())
-        .flatMap(host -> engine
-            .raft()
-            .recovery()
-            .logEnd(new GroupId(region.value()))
-            .map(log -> new Survivor(
-                host.descriptor(), host.selfReplica(), log, lastRevision(host), host.leading())));
+    return describe(region)
+        .filter(ReplicaReport::hasRegion)
+        .map(report -> new Survivor(
+            Wire.region(report.getRegion()),
+            report.getReplicaId(),
+            logEnd(report),
+            report.getRevision(),
+            report.getLeading()));
   }
 
-  private long lastRevision(RegionHost host) {
-    long logged = engine
-        .raft()
-        .recovery()
-        .findLastUnapplied(
-            new GroupId(host.descriptor().id().value()), MajorityRecovery::lastRevision)
-        .orElse(0L);
-    // In this order: an entry that is applied during the search is then in the data.
-    return Math.max(logged, host.lastRevision());
+  /**
+   * Returns the report for PD. It has no region if this store cannot continue the region. Empty if
+   * the log has changed during the read.
+   */
+  public Optional<ReplicaReport> describe(RegionId region) {
+    GroupId group = new GroupId(region.value());
+    RegionHost host = engine.region(region).orElse(null);
+    LogEnd log = engine.raft().recovery().logEnd(group).orElse(null);
+    if (host == null || log == null || host.failure().isPresent()) {
+      return Optional.of(ReplicaReport.newBuilder().setRegionId(region.value()).build());
+    }
+    ReplicaReport report = reports.get(host);
+    if (report == null || !logEnd(report).equals(log)) {
+      ReplayPreview preview = host.previewReplay();
+      if (!engine.raft().recovery().readLog(group, preview.applied(), log, preview::add)) {
+        return Optional.empty();
+      }
+      report = toWire(preview, host.selfReplica(), log);
+      reports.put(host, report);
+    }
+    return Optional.of(report.toBuilder().setLeading(host.leading()).build());
   }
 
-  private static Optional<Long> lastRevision(byte[] entry) {
-    return LogCodec.decodeAny(entry) instanceof LogCommands logged
-        ? logged.commands().stream()
-            .map(LoggedCommand::revision)
-            .filter(revision -> revision > 0)
-            .max(Long::compare)
-        : Optional.empty();
+  private static LogEnd logEnd(ReplicaReport report) {
+    return new LogEnd(report.getLogTerm(), report.getLogIndex(), report.getAppliedIndex());
+  }
+
+  private static ReplicaReport toWire(ReplayPreview preview, long replica, LogEnd log) {
+    ReplicaReport.Builder report = ReplicaReport.newBuilder()
+        .setRegionId(preview.region().id().value())
+        .setRegion(Wire.region(preview.region()))
+        .setReplicaId(replica)
+        .setLogTerm(log.term())
+        .setLogIndex(log.index())
+        .setAppliedIndex(log.applied())
+        .setRevision(preview.revision());
+    preview.children().forEach(child -> report.addChildren(Wire.region(child)));
+    preview.joint().ifPresent(next -> report.setJoint(Wire.region(next)));
+    return report.build();
   }
 
   /**

@@ -50,6 +50,7 @@ import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.region.storage.RegionChecksum;
 import io.quorate.region.storage.RegionCounters;
 import io.quorate.region.storage.RegionStore;
+import io.quorate.region.storage.ReplayPreview;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -275,6 +276,11 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   @Override
   public MergeState mergeState() {
     return machine.store().mergeState();
+  }
+
+  /** Starts a preview of the log at the applied state. */
+  public ReplayPreview previewReplay() {
+    return ReplayPreview.of(machine.store());
   }
 
   /**

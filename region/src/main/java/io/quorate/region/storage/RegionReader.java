@@ -5,12 +5,14 @@ import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.DatabaseReader;
+import io.quorate.region.command.MergeState;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -89,6 +91,18 @@ public final class RegionReader {
         from,
         (stored, record) -> VersionKey.sameKey(stored, newest)
             && visitor.test(VersionRecord.decode(stored, record, /* value= */ true)));
+  }
+
+  /** Starts a preview of a replica's log; empty if the replica would not start with data. */
+  public Optional<ReplayPreview> previewReplay(RegionId region) {
+    Replica stored = replica(region);
+    MergeState merge =
+        meta(RegionMeta.MERGE, region).map(MergeRecord::decode).orElse(MergeState.NONE);
+    return stored
+        .descriptor()
+        .filter(descriptor -> stored.state() == ReplicaRecord.State.HELD)
+        .map(descriptor ->
+            new ReplayPreview(descriptor, merge, stored.applied(), stored.revision()));
   }
 
   private Optional<byte[]> meta(byte kind, RegionId region) {

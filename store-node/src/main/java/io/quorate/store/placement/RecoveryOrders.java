@@ -9,15 +9,15 @@ import io.quorate.proto.ReplicaReport;
 import io.quorate.region.engine.MajorityRecovery;
 import io.quorate.region.engine.StoreEngine;
 import java.util.Iterator;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes PD's commands for regions that lost the majority of their replicas. Thread-safe, never
- * blocks.
+ * Executes PD's commands for regions that lost the majority of their replicas. Thread-safe. The
+ * commands block on disk I/O.
  */
 public final class RecoveryOrders {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryOrders.class);
@@ -31,7 +31,7 @@ public final class RecoveryOrders {
   private final MajorityRecovery recovery;
   private final Runnable onUnknown;
   private final Consumer<String> onGivenUp;
-  private final Set<RegionId> requested = ConcurrentHashMap.newKeySet();
+  private final Map<Long, ReplicaReport> reports = new ConcurrentHashMap<>();
 
   /**
    * Creates the executor of one store.
@@ -57,8 +57,8 @@ public final class RecoveryOrders {
 
   void report(PlacementCommand.ReportReplicas order) {
     for (long region : order.getRegionIdsList()) {
-      if (requested.size() < REQUESTED_MAX) {
-        requested.add(new RegionId(region));
+      if (reports.size() < REQUESTED_MAX) {
+        recovery.describe(new RegionId(region)).ifPresent(report -> reports.put(region, report));
       }
     }
   }
@@ -78,26 +78,10 @@ public final class RecoveryOrders {
 
   /** Adds the reports that PD has requested. */
   void addReports(HeartbeatRequest.Builder heartbeat) {
-    Iterator<RegionId> regions = requested.iterator();
-    for (int i = 0; i < REPORTED_PER_HEARTBEAT && regions.hasNext(); i++) {
-      RegionId region = regions.next();
-      regions.remove();
-      heartbeat.addReports(report(region));
+    Iterator<ReplicaReport> waiting = reports.values().iterator();
+    for (int i = 0; i < REPORTED_PER_HEARTBEAT && waiting.hasNext(); i++) {
+      heartbeat.addReports(waiting.next());
+      waiting.remove();
     }
-  }
-
-  private ReplicaReport report(RegionId region) {
-    ReplicaReport.Builder report = ReplicaReport.newBuilder().setRegionId(region.value());
-    recovery
-        .report(region)
-        .ifPresent(survivor -> report
-            .setRegion(Wire.region(survivor.region()))
-            .setReplicaId(survivor.replica())
-            .setLogTerm(survivor.log().term())
-            .setLogIndex(survivor.log().index())
-            .setAppliedIndex(survivor.log().applied())
-            .setRevision(survivor.revision())
-            .setLeading(survivor.leading()));
-    return report.build();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import io.quorate.api.Internal;
+import io.quorate.failure.Advice;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.ServerMember;
@@ -31,15 +32,21 @@ public record AdmissionRule(List<ServerMember> records) {
   /** Why a server is refused. */
   public enum Refusal {
     REMOVED(
-        "the member has been permanently removed from the cluster. To add the machine again, run 'etcdctl member add', and start it with an empty --data-dir"),
+        "the member has been permanently removed from the cluster. To add the machine again, run 'etcdctl member add'. "
+            + Advice.NEW_DIRECTORY),
     REPLACED(
-        "another data directory has replaced this one. Start the server with that directory, or with an empty --data-dir. If regions have no leader without this one, start it at another peer URL"),
+        "another data directory has replaced this one. Start the server with that directory. If regions have no leader without this one, start it at another peer URL. "
+            + Advice.NEW_DIRECTORY),
     OLDER_COPY(
-        "this data directory is a copy, and the member has run on since it was made. Start the server with its current directory, or with an empty --data-dir"),
+        "this data directory is a copy, and the member has run on since it was made. Start the server with its current directory. If most servers have only copies, stop all, and see 'quorate recover volumes'. "
+            + Advice.NEW_DIRECTORY),
+    LEFT_OUT("the cluster was restored from its other volumes without this one. "
+        + Advice.NEW_DIRECTORY),
     RUNNING_TWICE(
-        "another process runs this member with a copy of its data directory. To add a server, run 'etcdctl member add', and start it with an empty --data-dir"),
+        "another process runs this member with a copy of its data directory. To add a server, run 'etcdctl member add', and give it a new --data-dir"),
     MIXED_DIRECTORY(
-        "server/, store/ and the PD's directory do not belong to one member. Start the server with an empty --data-dir"),
+        "server/, store/ and the PD's directory do not belong to one member. Put the right ones together again. "
+            + Advice.NEW_DIRECTORY),
     OTHER_CLUSTER(
         "the servers at the addresses of this member's cluster belong to another cluster. Check that the right disk is mounted"),
     OTHER_TOKEN(
@@ -47,7 +54,7 @@ public record AdmissionRule(List<ServerMember> records) {
     ADDRESS_TAKEN(
         "another member has this peer URL. Check --name and --initial-advertise-peer-urls, or run 'etcdctl member remove' first"),
     NOT_EXPECTED(
-        "the cluster at these addresses does not expect this server. Run 'etcdctl member add' first, or use --join, and start it with an empty --data-dir");
+        "the cluster at these addresses does not expect this server. Run 'etcdctl member add' first, or use --join, and give it a new --data-dir");
 
     private final String message;
 

@@ -65,14 +65,13 @@ public record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
       return new Step.Done();
     }
     if (found.isPresent() && found.get().getRole() == Role.REMOVED) {
-      return new Step.Refuse(
-          "PD member " + id
-              + " was removed, and ids are not reused: start it with a new --id and an empty --data-dir");
+      return new Step.Refuse("PD member " + id
+          + " was removed, and ids are not reused: start it with a new --id and a new --data-dir");
     }
     if (found.isEmpty() || !found.get().getUp()) {
       return new Step.Wait(
           "PD member " + id
-              + " has not contacted the leader: start it with --join, an empty --data-dir, and the members and itself in --peers");
+              + " has not contacted the leader: start it with --join, a new --data-dir, and the members and itself in --peers");
     }
     if (found.get().getFeatureLevel() < featureLevel) {
       return new Step.Refuse(

@@ -36,7 +36,7 @@ public final class MemberJoinLoop implements AutoCloseable {
 
   /** The solution for a member of a group that has lost its data. */
   public static final String REMEDY =
-      "Start it with an empty --data-dir and --rejoin while the other members run. If the majority has lost its data, use --rebuild";
+      "Keep this directory. While the other members have a leader, start it with a new --data-dir and --rejoin. If the majority has lost its data, use --rebuild";
 
   private static final long PERIOD_MILLIS = 100;
   private static final long SETTLED_PERIOD_MILLIS = 1_000;
@@ -160,7 +160,7 @@ public final class MemberJoinLoop implements AutoCloseable {
       if (step instanceof JoinRule.Step.Removed) {
         throw new PlacementStartException(
             "PD member " + config.memberId()
-                + " was removed, and ids are not reused: start it with a new --id and an empty --data-dir");
+                + " was removed, and ids are not reused: start it with a new --id and a new --data-dir");
       }
       if (step instanceof JoinRule.Step.Refuse refuse) {
         throw new PlacementStartException(
@@ -259,7 +259,7 @@ public final class MemberJoinLoop implements AutoCloseable {
         && other.getGroup() != identity.identity().groupName()) {
       throw new PlacementStartException(
           "PD member " + id + " of --peers belongs to another group than " + config.dataDir()
-              + ". To join that group, upgrade its members if they are older, empty the directory, and start with --join");
+              + ". To join that group, upgrade its members if they are older, and start with --join and a new --data-dir");
     }
   }
 

@@ -57,7 +57,7 @@ final class RebuildService {
       refuse(
           out,
           invalid(
-              "no rebuild is in progress: start one with 'quorate pd run --rebuild NAME' on empty data directories"));
+              "no rebuild is in progress: start one with 'quorate pd run --rebuild NAME' on new data directories, and keep the old ones"));
       return;
     }
     Optional<RebuildPlan> plan = group.rebuild().plan(group.registry());
@@ -70,7 +70,10 @@ final class RebuildService {
     RebuildPlan known = plan.get();
     if (!known.holes().isEmpty()) {
       RecoveryHost.Leaderless leaderless = recovery.leaderless();
-      known = known.withMembers(leaderless.members()).withRevision(leaderless.revision());
+      known = known
+          .withMembers(leaderless.members())
+          .withRevision(leaderless.revision())
+          .withId(leaderless.lastId());
       silent.addAll(leaderless.silent());
     }
     showOrFinish(request, known, List.copyOf(silent), out);
@@ -95,8 +98,7 @@ final class RebuildService {
     }
     int lastNamespace = group.registry().stores().orElse(List.of()).stream()
         .mapToInt(store -> store.getStats().getNamespaces().getLastId())
-        .max()
-        .orElse(0);
+        .reduce(recovery.leaderless().lastNamespace(), Math::max);
     RestoreCluster record = plan.finish(lost(request)).withNamespaces(lastNamespace);
     LOG.warn("rebuild completed by an administrator: request={}", record);
     group.propose(

@@ -1,13 +1,16 @@
 package io.quorate.placement.node.recovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.health.RegionState;
 import io.quorate.model.GivenUp;
 import io.quorate.model.LostAddress;
+import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.recovery.RecoveryPlanner;
 import io.quorate.placement.recovery.StuckRegion;
@@ -27,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +73,7 @@ public final class RecoveryHost {
   @GuardedBy("this")
   private long roundAt;
 
-  private record Report(Optional<Survivor> survivor, long atNanos) {}
+  private record Report(Optional<Survivor> survivor, ReplicaReport message, long atNanos) {}
 
   /** The result, and the stores that are treated as lost. */
   record View(Set<StoreId> lost, List<StuckRegion> regions) {}
@@ -80,8 +84,11 @@ public final class RecoveryHost {
    * @param members stores with a replica of such a region
    * @param silent stores that hold such a region and have not described it yet
    * @param revision greatest revision in their data and logs
+   * @param lastId greatest id of a region or replica in their data and logs
+   * @param lastNamespace greatest id of a namespace in their data and logs
    */
-  record Leaderless(Set<StoreId> members, Set<StoreId> silent, long revision) {}
+  record Leaderless(
+      Set<StoreId> members, Set<StoreId> silent, long revision, long lastId, int lastNamespace) {}
 
   public RecoveryHost(PlacementGroup group, LongSupplier nanoTime) {
     this.group = group;
@@ -107,7 +114,7 @@ public final class RecoveryHost {
           : Optional.empty();
       reports
           .computeIfAbsent(new RegionId(response.getRegionId()), any -> new TreeMap<>())
-          .put(store, new Report(survivor, now));
+          .put(store, new Report(survivor, response, now));
     }
   }
 
@@ -153,7 +160,28 @@ public final class RecoveryHost {
         .mapToLong(Survivor::revision)
         .max()
         .orElse(0);
-    return new Leaderless(members, silent, revision);
+    int lastNamespace = messages().stream()
+        .map(report -> Wire.range(report.getRegion().getRange()))
+        .mapToInt(range -> NamespaceKeys.of(range) - (NamespaceKeys.isUnused(range) ? 1 : 0))
+        .max()
+        .orElse(0);
+    long lastId = messages().stream()
+        .flatMap(report ->
+            Stream.concat(Stream.of(report.getRegion()), report.getChildrenList().stream()))
+        .map(Wire::region)
+        .mapToLong(region ->
+            region.peers().stream().mapToLong(Peer::replica).reduce(region.id().value(), Math::max))
+        .max()
+        .orElse(0);
+    return new Leaderless(members, silent, revision, lastId, lastNamespace);
+  }
+
+  private synchronized List<ReplicaReport> messages() {
+    return reports.values().stream()
+        .flatMap(reported -> reported.values().stream())
+        .map(Report::message)
+        .filter(ReplicaReport::hasRegion)
+        .toList();
   }
 
   private Map<StoreId, List<RegionId>> unlisted() {
@@ -166,7 +194,29 @@ public final class RecoveryHost {
   private View view(ClusterInfo clusterInfo, Set<StoreId> lost) {
     List<RegionDescriptor> regions =
         clusterInfo.regions().stream().map(RegionInfo::descriptor).toList();
-    return new View(lost, new RecoveryPlanner(regions, lost, fresh()).plan());
+    Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh = fresh();
+    List<RegionDescriptor> children = new ArrayList<>();
+    Map<Long, RegionDescriptor> joint = new HashMap<>();
+    for (ReplicaReport report : messages()) {
+      report.getChildrenList().forEach(child -> children.add(Wire.region(child)));
+      if (report.hasJoint()) {
+        joint.put(report.getReplicaId(), Wire.region(report.getJoint()));
+      }
+    }
+    // Reports that are no longer requested must not make a serving region look stuck.
+    regions().stream()
+        .filter(region -> !needsReports(region, lost))
+        .forEach(region -> fresh.remove(region.descriptor().id()));
+    return new View(lost, new RecoveryPlanner(regions, lost, fresh, children, joint).plan());
+  }
+
+  private List<RegionState> regions() {
+    return group.registry().regionStates().orElse(List.of());
+  }
+
+  /** The log of a region without a leader may have other members than PD knows. */
+  private static boolean needsReports(RegionState region, Set<StoreId> lost) {
+    return !region.led() || RecoveryPlanner.isStuck(region.descriptor(), lost);
   }
 
   private Set<StoreId> allLost(ClusterInfo clusterInfo, Set<StoreId> named) {
@@ -235,8 +285,7 @@ public final class RecoveryHost {
       named = wanted ? suspected : Set.of();
     }
     group.registry().heard().ifPresent(clusterInfo -> {
-      Map<StoreId, List<PlacementCommand>> orders =
-          queries(clusterInfo, allLost(clusterInfo, named));
+      Map<StoreId, List<PlacementCommand>> orders = queries(allLost(clusterInfo, named));
       if (!givenUp.isEmpty()) {
         view(clusterInfo, givenUp).regions().forEach(region -> addOrder(region, orders));
       }
@@ -246,20 +295,33 @@ public final class RecoveryHost {
   }
 
   /** Returns the report requests for the surviving replicas of all regions without a majority. */
-  private Map<StoreId, List<PlacementCommand>> queries(ClusterInfo clusterInfo, Set<StoreId> lost) {
-    Map<StoreId, List<Long>> requested = new HashMap<>();
-    for (RegionInfo region : clusterInfo.regions()) {
-      if (RecoveryPlanner.isStuck(region.descriptor(), lost)) {
-        region.descriptor().peers().stream()
-            .filter(peer -> !lost.contains(peer.store()))
-            .forEach(peer -> requested
-                .computeIfAbsent(peer.store(), any -> new ArrayList<>())
-                .add(region.descriptor().id().value()));
+  private Map<StoreId, List<PlacementCommand>> queries(Set<StoreId> lost) {
+    Map<StoreId, Set<Long>> requested = new HashMap<>();
+    for (RegionState region : regions()) {
+      if (needsReports(region, lost)) {
+        RegionId id = region.descriptor().id();
+        Set<StoreId> stores = new TreeSet<>(
+            group.registry().read(tracker -> tracker.stores().holders(id)).orElse(List.of()));
+        region.descriptor().peers().forEach(peer -> stores.add(peer.store()));
+        stores.removeAll(lost);
+        stores.forEach(
+            store -> requested.computeIfAbsent(store, any -> new TreeSet<>()).add(id.value()));
       }
     }
     unlisted()
         .forEach((store, regions) -> regions.forEach(region ->
-            requested.computeIfAbsent(store, any -> new ArrayList<>()).add(region.value())));
+            requested.computeIfAbsent(store, any -> new TreeSet<>()).add(region.value())));
+    // The plan waits for each member that a log names, even if its store holds nothing.
+    Set<Long> wanted = requested.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+    for (ReplicaReport report : messages()) {
+      if (wanted.contains(report.getRegionId())) {
+        Wire.region(report.getRegion()).peers().stream()
+            .filter(peer -> !lost.contains(peer.store()))
+            .forEach(peer -> requested
+                .computeIfAbsent(peer.store(), any -> new TreeSet<>())
+                .add(report.getRegionId()));
+      }
+    }
     Map<StoreId, List<PlacementCommand>> orders = new HashMap<>();
     requested.forEach((store, regions) -> orders.put(
         store,

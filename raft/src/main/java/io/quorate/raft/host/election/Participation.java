@@ -1,5 +1,10 @@
 package io.quorate.raft.host.election;
 
+import com.alipay.sofa.jraft.entity.LogId;
+import io.quorate.raft.GroupId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * Limits the part that the replicas of a host take in their groups. To the other replicas, a
  * limited one looks like one that is down. Thread-safe.
@@ -12,6 +17,19 @@ public final class Participation {
 
   /** While the host abstains: the lowest term whose leader it follows. Otherwise 0. */
   private volatile long minTerm;
+
+  private final Map<GroupId, LogId> requiredLogs = new ConcurrentHashMap<>();
+
+  /** Refuses all candidates of the group whose log ends before this entry. */
+  public void setRequiredLog(GroupId group, long term, long index) {
+    requiredLogs.put(group, new LogId(index, term));
+  }
+
+  /** Returns whether a candidate whose log ends with this entry may receive a vote. */
+  public boolean mayElect(GroupId group, long term, long index) {
+    LogId required = requiredLogs.get(group);
+    return required == null || new LogId(index, term).compareTo(required) >= 0;
+  }
 
   public void setStalled(boolean diskStalled) {
     stalled = diskStalled;

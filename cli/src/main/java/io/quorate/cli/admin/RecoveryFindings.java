@@ -1,0 +1,32 @@
+package io.quorate.cli.admin;
+
+import io.quorate.model.KeyRange;
+import io.quorate.proto.RecoveryResponse;
+import io.quorate.proto.StuckRegion.State;
+import java.util.List;
+
+/**
+ * The keys that a cluster does not serve.
+ *
+ * @param stuck the regions without a majority
+ * @param unreadable further ranges from which no read has succeeded
+ */
+record RecoveryFindings(RecoveryResponse stuck, List<KeyRange> unreadable) {
+  boolean isWhole() {
+    return stuck.getStuck() == 0 && unreadable.isEmpty();
+  }
+
+  /** Returns whether the stores' reports explain every range that is not served. */
+  boolean isReported() {
+    return unreadable.isEmpty()
+        && stuck.getRegionsList().stream().noneMatch(region -> region.getState() == State.WAITING);
+  }
+
+  /** Returns whether waiting recovers no further region. */
+  boolean isFinal() {
+    return unreadable.isEmpty()
+        && stuck.getRegionsList().stream()
+            .allMatch(
+                region -> region.getState() == State.GONE || region.getState() == State.BLOCKED);
+  }
+}
