@@ -42,21 +42,20 @@ final class RecoveryTable {
       return;
     }
     out.println("newest revision that any store reported: " + found.getHighestRevision());
-    out.printf(
-        "%-8s %-12s %-17s %-40s %s%n",
-        "region", "state", "acknowledged", "survivors (store: log, revision)", "keys");
+    Table table = new Table("%-8s %-12s %-17s %-40s %s")
+        .row("region", "state", "acknowledged", "survivors (store: log, revision)", "keys");
     found
         .getRegionsList()
-        .forEach(region -> out.printf(
-            "%-8s %-12s %-17s %-40s %s%s%n",
+        .forEach(region -> table.row(
             region.getRegion().getRegionId(),
             region.getState(),
             "may be missing",
             region.getSurvivorsList().stream()
                 .map(RecoveryTable::survivor)
                 .collect(Collectors.joining("; ")),
-            keys(Wire.range(region.getRegion().getRange())),
-            region.getNote().isEmpty() ? "" : "  " + region.getNote()));
+            keys(Wire.range(region.getRegion().getRange()))
+                + (region.getNote().isEmpty() ? "" : "  " + region.getNote())));
+    table.print(out);
     if (found.getStuck() > found.getRegionsCount()) {
       out.println("… and " + (found.getStuck() - found.getRegionsCount()) + " more");
     }
