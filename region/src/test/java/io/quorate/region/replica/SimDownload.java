@@ -14,8 +14,8 @@ final class SimDownload {
   private final SimReplica from;
   private final SimReplica to;
   private final RangeSnapshot pinned;
-  private final ChunkedSnapshots.Source source;
   private final ChunkedSnapshots.Receiver receiver;
+  private ChunkedSnapshots.Source source;
   private boolean complete;
   private boolean closed;
 
@@ -44,7 +44,10 @@ final class SimDownload {
     return complete;
   }
 
-  /** Transfers a few chunks. Returns false if the download has failed. */
+  /**
+   * Transfers the few chunks of one connection. The next one continues at the cursor. Returns false
+   * if the download has failed.
+   */
   boolean step() {
     if (!from.offers(pinned) || cluster.fault(0.08)) {
       cluster.record(from.offers(pinned) ? MoveEvent.DOWNLOAD_BROKEN : MoveEvent.SENDER_LOST, to);
@@ -57,6 +60,10 @@ final class SimDownload {
         close();
         complete = true;
       });
+    }
+    if (!complete) {
+      cluster.record(MoveEvent.DOWNLOAD_RESUMED, to);
+      source = TestStore.smallChunksAfter(pinned, receiver.cursor());
     }
     return true;
   }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.rocksdb.ReadOptions;
@@ -38,6 +39,8 @@ public final class TestStore implements AutoCloseable {
    * files.
    */
   public static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50, 1);
+
+  private static final int SMALL_CHUNK_BYTES = 1_000;
 
   private final Path directory;
   private final SharedStoreConfig config;
@@ -184,7 +187,12 @@ public final class TestStore implements AutoCloseable {
 
   /** Returns chunks that are so small that the data of a test needs several. */
   public static ChunkedSnapshots.Source smallChunks(RangeSnapshot pinned) {
-    return pinned.chunks(1_000);
+    return pinned.chunks(SMALL_CHUNK_BYTES);
+  }
+
+  /** Same, behind a receiver's cursor. */
+  public static ChunkedSnapshots.Source smallChunksAfter(RangeSnapshot pinned, byte[] cursor) {
+    return pinned.chunks(SMALL_CHUNK_BYTES, Optional.of(cursor));
   }
 
   /** Counts the replicas without counters. */
