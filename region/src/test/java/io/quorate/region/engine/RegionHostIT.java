@@ -260,11 +260,13 @@ class RegionHostIT {
     }
   }
 
+  /** A short newest version is only in its head. */
   private static void loseOneVersion(StoreEngine engine) throws RocksDBException {
-    var data = engine.database().family("data");
-    try (RocksIterator first = engine.database().db().newIterator(data)) {
+    var heads = engine.database().family("heads");
+    try (RocksIterator first = engine.database().db().newIterator(heads)) {
       first.seekToFirst();
-      engine.database().db().delete(data, first.key());
+      assertThat(first.isValid()).isTrue();
+      engine.database().db().delete(heads, first.key());
     }
   }
 

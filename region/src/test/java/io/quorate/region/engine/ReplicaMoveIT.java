@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.quorate.concurrent.Futures;
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
@@ -16,12 +15,14 @@ import io.quorate.model.StoreId;
 import io.quorate.proto.PutRequest;
 import io.quorate.proto.Request;
 import io.quorate.raft.MembershipChange.Kind;
+import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.serve.RegionHost;
+import io.quorate.region.storage.SharedStore;
+import io.quorate.region.storage.SharedStoreConfig;
+import io.quorate.region.storage.TestStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -29,7 +30,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksIterator;
 
 /**
  * Replicas are created from snapshots, moved and removed during writes, on stores with real logs
@@ -223,14 +223,8 @@ class ReplicaMoveIT {
   }
 
   /** Returns all versions on a store. */
-  private static Map<Bytes, Bytes> data(RegionCluster cluster, long store) {
-    Map<Bytes, Bytes> all = new TreeMap<>();
-    var database = cluster.engine(store).database();
-    try (RocksIterator entry = database.db().newIterator(database.family("data"))) {
-      for (entry.seekToFirst(); entry.isValid(); entry.next()) {
-        all.put(Bytes.wrap(entry.key()), Bytes.wrap(entry.value()));
-      }
-    }
-    return all;
+  private static List<KeyVersion> data(RegionCluster cluster, long store) {
+    return TestStore.versions(
+        SharedStore.on(cluster.engine(store).database(), new SharedStoreConfig(0)), KeyRange.ALL);
   }
 }
