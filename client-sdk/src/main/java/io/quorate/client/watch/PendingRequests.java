@@ -5,14 +5,20 @@ import io.quorate.proto.GroupProgress;
 import io.quorate.proto.WatchCreate;
 import io.quorate.proto.WatchRequest;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The requests that a {@link WatchStream} has not sent yet. A split can restart all region watches
- * at once, so their creations are divided into messages that a store accepts. Not thread-safe.
+ * at once, so only a few creations are in progress at a time, in messages that a store accepts. Not
+ * thread-safe.
  */
 final class PendingRequests {
   static final int CREATES_BYTES = 64 << 10;
 
+  /** With more, a store would confirm them after their timeout, and receive them all again. */
+  static final int UNCONFIRMED_MAX = 512;
+
+  private final Set<Long> unconfirmed = ShrinkingMap.newSet();
   private final Map<Long, WatchCreate> creates = new ShrinkingMap<>();
 
   /** These concern only watches whose creation was sent, so they may pass the other creations. */
@@ -24,6 +30,7 @@ final class PendingRequests {
 
   void cancel(long id) {
     if (creates.remove(id) == null) {
+      unconfirmed.remove(id);
       others.addCancels(id);
     }
   }
@@ -36,8 +43,23 @@ final class PendingRequests {
     others.addGroupProgress(group);
   }
 
+  void onResponse(long id) {
+    if (!unconfirmed.isEmpty()) {
+      unconfirmed.remove(id);
+    }
+  }
+
+  boolean isQueued(long id) {
+    return creates.containsKey(id);
+  }
+
+  private boolean canCreate() {
+    return !creates.isEmpty() && unconfirmed.size() < UNCONFIRMED_MAX;
+  }
+
+  /** Returns whether nothing can be sent now. */
   boolean isEmpty() {
-    return creates.isEmpty()
+    return !canCreate()
         && others.getCancelsCount() + others.getProgressCount() + others.getGroupProgressCount()
             == 0;
   }
@@ -47,9 +69,10 @@ final class PendingRequests {
     WatchRequest.Builder message = others;
     others = WatchRequest.newBuilder();
     int bytes = 0;
-    while (bytes < CREATES_BYTES && !creates.isEmpty()) {
+    while (bytes < CREATES_BYTES && canCreate()) {
       WatchCreate first = creates.values().iterator().next();
       creates.remove(first.getWatchId());
+      unconfirmed.add(first.getWatchId());
       message.addCreates(first);
       bytes += first.getSerializedSize();
     }
@@ -58,6 +81,7 @@ final class PendingRequests {
 
   void clear() {
     creates.clear();
+    unconfirmed.clear();
     others.clear();
   }
 }

@@ -278,6 +278,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       failures = 0;
     }
     countGroupResponse();
+    if (!created && stream != null && stream.isQueuedAndAdvancing(id, lastReceivedNanos)) {
+      lastReceivedNanos = nowNanos;
+    }
     if (nowNanos - lastReceivedNanos > silence) {
       if (resolvedRevisionRequested || !created) {
         leaveStream();

@@ -75,6 +75,7 @@ final class WatchStream {
   private boolean envelopeSent;
   private boolean flushing;
   private long lastId;
+  private long receivedNanos = System.nanoTime();
 
   /**
    * @param channel closed with this stream
@@ -113,6 +114,11 @@ final class WatchStream {
   @Nullable
   Group groupOf(long id) {
     return groups.get(groupOfWatch.getOrDefault(id, 0L));
+  }
+
+  /** Returns whether a creation waits behind others, and the store has responded since a time. */
+  boolean isQueuedAndAdvancing(long id, long sinceNanos) {
+    return receivedNanos - sinceNanos > 0 && pendingRequests.isQueued(id);
   }
 
   /** Ends a region watch. Its handler receives nothing more. */
@@ -274,17 +280,22 @@ final class WatchStream {
         return;
       }
       current.request(1);
+      receivedNanos = System.nanoTime();
       for (WatchResponse response : batch.getResponsesList()) {
         if (response.hasGroupProgress()) {
           onGroupProgress(response.getGroupProgress());
           continue;
         }
+        pendingRequests.onResponse(response.getWatchId());
         boolean last = response.getEndCase() != WatchResponse.EndCase.END_NOT_SET;
         ResponseHandler responseHandler =
             last ? remove(response.getWatchId()) : responseHandlers.get(response.getWatchId());
         if (responseHandler != null) {
           responseHandler.onResponse(response);
         }
+      }
+      if (!pendingRequests.isEmpty()) {
+        flushLater();
       }
       afterMessage.run();
     }

@@ -16,10 +16,14 @@ class PendingRequestsTest {
     LongStream.rangeClosed(1, 50_000)
         .forEach(id -> pending.create(WatchCreate.newBuilder().setWatchId(id).build()));
     List<WatchRequest> sent = new ArrayList<>(List.of(pending.take().build()));
+    assertThat(sent.get(0).getCreatesCount()).isEqualTo(PendingRequests.UNCONFIRMED_MAX);
+    assertThat(pending.isEmpty()).as("the others wait for responses").isTrue();
     pending.cancel(1);
     pending.cancel(50_000);
     while (!pending.isEmpty()) {
-      sent.add(pending.take().build());
+      WatchRequest next = pending.take().build();
+      next.getCreatesList().forEach(create -> pending.onResponse(create.getWatchId()));
+      sent.add(next);
     }
 
     assertThat(sent).allMatch(one -> one.getSerializedSize() < 2 * PendingRequests.CREATES_BYTES);
