@@ -28,6 +28,9 @@ class SlowDiskIT {
   /** Entries with this name that just exceed the memory for log entries. */
   private static final int ENTRIES = 24;
 
+  /** More entries than a learner may lack at its promotion. */
+  private static final int FAR_BEHIND = 18;
+
   @TempDir
   Path directory;
 
@@ -81,7 +84,11 @@ class SlowDiskIT {
     StalledSyncs stalled = new StalledSyncs(fourth.database());
     try (stalled) {
       await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
-        cluster.add(1, "n", 1);
+        // Short entries let the learner fall behind within its send window. Only long ones exceed
+        // the rate that proposals always keep.
+        if (cluster.add(1, "n", 1) > FAR_BEHIND) {
+          cluster.add(1, NAME, 1);
+        }
         return log.shouldDelayProposals();
       });
     }
