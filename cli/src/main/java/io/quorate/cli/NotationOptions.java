@@ -25,9 +25,9 @@ final class NotationOptions {
         && WITHOUT_KEYS.matcher(command.qualifiedName()).matches();
     // Files have no notation for tuples.
     boolean refused = option.longestName().equals("--tuple") && command.name().equals("import");
-    // These commands have the namespace as their parameter.
+    // These commands have the namespace as their parameter, or work on all namespaces.
     boolean replaced = option.longestName().equals("--namespace")
-        && command.qualifiedName().startsWith("quorate namespace ");
+        && command.qualifiedName().matches("quorate (namespace .*|recover (show|regions))");
     return !option.hidden() && !withoutEffect && !refused && !replaced;
   }
 
