@@ -85,8 +85,8 @@ final class CheckedKeys {
 
   /** Returns the bytes of the keys and newest values in a range. */
   long bytesIn(KeyRange range) {
-    long keys = (range.end().isEmpty() ? count : keysBelow(range.end())) - keysBelow(range.start());
-    return keys * (key(0).length() + valueBytes);
+    long end = range.end().isEmpty() ? count : keysBelow(range.end());
+    return (end - keysBelow(range.start())) * (key(0).length() + valueBytes);
   }
 
   private int keysBelow(Bytes border) {

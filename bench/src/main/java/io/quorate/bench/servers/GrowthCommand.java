@@ -5,7 +5,7 @@ import static io.quorate.bench.servers.GrowthRun.print;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.Schedule;
 import io.quorate.bench.setup.ScratchDirectory;
-import io.quorate.client.ClientConfig;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.soak.time.Waits;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -81,9 +82,11 @@ public final class GrowthCommand implements Callable<Integer> {
             new ScratchDirectory(Files.createTempDirectory("quorate-growth"));
         ServerProcesses servers = new ServerProcesses(scratch.path(), options.basePort())) {
       servers.startInitial(options.program());
+      Properties connection = new Properties();
+      connection.setProperty(ConnectionOptions.PD, servers.initialAddresses());
       // A stall must show as latency, and not end the run.
-      try (QuorateClient client = QuorateClient.open(ClientConfig.of(servers.initialAddresses())
-          .withTimeouts(Duration.ofMinutes(1), Duration.ofSeconds(10)))) {
+      connection.setProperty("quorate.timeout", "60s");
+      try (QuorateClient client = ConnectionOptions.of(connection).open()) {
         System.out.println("| figure | " + count + " values of " + valueBytes + " B |\n|---|---|");
         CheckedKeys keys = new CheckedKeys(client, count, valueBytes);
         load(client, keys);

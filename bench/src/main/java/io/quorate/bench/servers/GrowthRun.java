@@ -1,6 +1,7 @@
 package io.quorate.bench.servers;
 
 import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.model.PeerRole;
@@ -159,7 +160,7 @@ final class GrowthRun {
 
   /** Prints a row of the Markdown table. */
   @FormatMethod
-  static void print(String figure, String format, Object... values) {
+  static void print(String figure, @FormatString String format, Object... values) {
     System.out.println("| " + figure + " | " + String.format(Locale.ROOT, format, values) + " |");
   }
 }
