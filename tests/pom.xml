@@ -14,8 +14,8 @@
   <properties>
     <!-- "mvn verify" runs these: growth, the SDK, YCSB and etcd's API. The profile cluster-tests runs all others but the long ones. -->
     <smoke.tests>**/ElasticIT.java,**/SdkGuideIT.java,**/YcsbRunIT.java,**/EtcdApiIT.java</smoke.tests>
-    <!-- Soaks, drawn inputs and repeated kills of processes. build/release-check runs them. -->
-    <long.tests>**/OperatorSoakIT.java,**/ProcessClusterIT.java,**/BoundsIT.java,**/StateMemoryIT.java,**/CrashedStoresIT.java,**/RecoveryIT.java,**/PdFailoverIT.java,**/PdKillsIT.java,**/EtcdAccessIT.java,**/EtcdFuzzIT.java</long.tests>
+    <!-- Soaks, and other tests that start or kill many processes. build/release-check runs them. -->
+    <long.tests>**/OperatorSoakIT.java,**/ProcessClusterIT.java,**/BoundsIT.java,**/StateMemoryIT.java,**/CrashedStoresIT.java,**/RecoveryIT.java,**/PdFailoverIT.java,**/PdKillsIT.java,**/EtcdAccessIT.java</long.tests>
     <!-- Cluster tests wait more than they compute. -->
     <test.threads>3</test.threads>
     <test.heap>2g</test.heap>
