@@ -14,6 +14,9 @@ public record CopySlots(int send, int receive, int sendRepair, int receiveRepair
   private static final int PER_STORE = 4;
   private static final long BYTES_PER_SLOT = 64L << 20;
 
+  /** A sender with clients works half of the time, so a receiver keeps up with two of them. */
+  private static final int MAX_RECEIVING = PER_STORE / 2;
+
   /** A smaller region is copied long before the heartbeat that would free its slot. */
   private static final long MIN_BYTES = 4L << 20;
 
@@ -24,7 +27,7 @@ public record CopySlots(int send, int receive, int sendRepair, int receiveRepair
     return new CopySlots(free, free, free, free);
   }
 
-  /** Returns the slots that a copy of the region takes on each of its two stores. */
+  /** Returns the slots that a copy of the region takes on its sender. */
   static int neededBy(RegionInfo region) {
     long bytes = region.approximateBytes();
     return bytes < MIN_BYTES ? 0 : (int) Math.min(PER_STORE, 1 + (bytes - 1) / BYTES_PER_SLOT);
@@ -38,7 +41,9 @@ public record CopySlots(int send, int receive, int sendRepair, int receiveRepair
     return (kind == Operator.Kind.REPLICA ? receiveRepair : receive) > 0;
   }
 
-  CopySlots less(Operator.Kind kind, int sent, int received) {
+  /** Takes the slots of one copy, each number being 0 or what {@link #neededBy} returns. */
+  CopySlots less(Operator.Kind kind, int sent, int incoming) {
+    int received = Math.min(MAX_RECEIVING, incoming);
     return kind == Operator.Kind.REPLICA
         ? new CopySlots(
             send - sent, receive - received, sendRepair - sent, receiveRepair - received)

@@ -49,7 +49,7 @@ class MovesSimulation {
   private Runnable invariant = () -> {};
 
   @Seeds(8)
-  void largeRegionsGoToANewStoreOneByOneAndNowhereElse(long seed) {
+  void largeRegionsGoToANewStoreTwoAtATimeAndNowhereElse(long seed) {
     Random random = new Random(seed);
     create(4, 3, 24, () -> (200 + random.nextInt(600)) * MIB);
     runUntil(() -> seconds == 60);
@@ -58,7 +58,7 @@ class MovesSimulation {
 
     runUntilRest();
 
-    assertThat(mostDownloads).isEqualTo(1);
+    assertThat(mostDownloads).isEqualTo(2);
     assertThat(sentBytes).isEqualTo(bytes(4)).isGreaterThan(bytes(1) * 8 / 10);
     assertThat(estimate.bytes()).isCloseTo(sentBytes - sentBefore, Percentage.withPercentage(20));
     assertThat(estimate.time().orElseThrow().toSeconds())
