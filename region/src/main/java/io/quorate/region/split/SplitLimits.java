@@ -1,5 +1,11 @@
 package io.quorate.region.split;
 
+import io.quorate.region.storage.RegionCounters;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
 /**
  * Thresholds at which a region is split.
  *
@@ -55,5 +61,27 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
         loadRequests,
         loadBytes,
         maxBytes);
+  }
+
+  /** Returns whether a region is too large, and may be divisible. */
+  public boolean isReachedBy(RegionCounters size) {
+    return size.versions() > 1 && (size.bytes() >= bytes || size.keys() >= keys);
+  }
+
+  /**
+   * Selects the regions of one leader that should split now, the largest first. Each split raises
+   * the limits for the next one, as if all stores did the same. Otherwise a joining store, which
+   * lowers the limits, would make all regions split while it waits for them.
+   */
+  public <R> List<R> due(Map<R, RegionCounters> sizes, double regionsPerStore) {
+    List<Map.Entry<R, RegionCounters>> regions = new ArrayList<>(sizes.entrySet());
+    regions.sort(Comparator.comparingLong(region -> -region.getValue().bytes()));
+    List<R> due = new ArrayList<>();
+    for (Map.Entry<R, RegionCounters> region : regions) {
+      if (grownFor(regionsPerStore + due.size()).isReachedBy(region.getValue())) {
+        due.add(region.getKey());
+      }
+    }
+    return due;
   }
 }

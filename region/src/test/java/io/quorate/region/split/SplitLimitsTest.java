@@ -2,6 +2,8 @@ package io.quorate.region.split;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.region.storage.RegionCounters;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +15,25 @@ class SplitLimitsTest {
     SplitLimits grown = SplitLimits.defaults().grownFor(regionsPerStore);
     assertThat(grown.bytes()).isEqualTo(mib << 20);
     assertThat(grown.keys()).isEqualTo(mib * 10_000);
+  }
+
+  @Test
+  void aJoiningStoreMakesOnlyTheLargestRegionSplit() {
+    Map<String, RegionCounters> led = Map.of("a", size(600), "b", size(800), "c", size(790));
+
+    assertThat(SplitLimits.defaults().due(led, 14 / 3.0)).isEmpty();
+    assertThat(SplitLimits.defaults().due(led, 14 / 4.0)).containsExactly("b");
+  }
+
+  @Test
+  void allRegionsAboveTheGreatestSizeSplitAtOnce() {
+    Map<String, RegionCounters> led = Map.of("a", size(1100), "b", size(1200), "c", size(900));
+
+    assertThat(SplitLimits.defaults().due(led, 3)).containsExactly("b", "a");
+  }
+
+  private static RegionCounters size(long mib) {
+    return new RegionCounters(100, mib << 20, 100, mib << 20);
   }
 
   @Test

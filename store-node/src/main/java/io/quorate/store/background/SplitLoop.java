@@ -131,19 +131,21 @@ public final class SplitLoop implements AutoCloseable {
           .mapToInt(region -> region.descriptor().peers().size())
           .min()
           .orElseThrow();
-      replicasPerStore()
-          .ifPresent(mean -> splitAll(large, config.limits().grownFor(mean / replicas)));
+      replicasPerStore().ifPresent(mean -> splitDue(large, mean / replicas));
     }
   }
 
-  private void splitAll(List<RegionHost> regions, SplitLimits limits) {
-    try {
-      for (RegionHost region : regions) {
-        RegionDescriptor now = region.descriptor();
-        if (isTooLarge(region, limits) && !waitsForMove(region, now)) {
-          due.put(now.id(), now.epoch());
-        }
+  private void splitDue(List<RegionHost> regions, double regionsPerStore) {
+    SplitLimits limits = config.limits().grownFor(regionsPerStore);
+    Map<RegionDescriptor, RegionCounters> sizes = new HashMap<>();
+    for (RegionHost region : regions) {
+      RegionDescriptor now = region.descriptor();
+      if (!waitsForMove(region, now)) {
+        region.counters().ifPresent(size -> sizes.put(now, size));
       }
+    }
+    try {
+      config.limits().due(sizes, regionsPerStore).forEach(now -> due.put(now.id(), now.epoch()));
       for (RegionHost region : regions) {
         RegionDescriptor now = region.descriptor();
         if (now.epoch().equals(due.get(now.id()))) {
@@ -177,11 +179,7 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   private static boolean isTooLarge(RegionHost region, SplitLimits limits) {
-    return region
-        .counters()
-        .filter(size ->
-            size.versions() > 1 && (size.bytes() >= limits.bytes() || size.keys() >= limits.keys()))
-        .isPresent();
+    return region.counters().filter(limits::isReachedBy).isPresent();
   }
 
   private void splitBySize(RegionHost region, RegionEpoch epoch, SplitLimits limits) {
