@@ -137,6 +137,11 @@ public final class LoadGenerator {
     Schedule untilFailure = (number, now) -> errors() == 0 ? now : Schedule.END;
     send(untilFailure.limit(count), (number, due) -> request.apply(number));
     drain();
+    requireNoFailure();
+  }
+
+  /** Throws the first failure of a request, if there was one. */
+  public void requireNoFailure() {
     Throwable failure = firstFailure.get();
     if (failure != null) {
       throw Futures.wrapped(failure);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     name = "cold",
     description = {
       "Compares this build with an older one in a new cluster, and after a rolling restart.",
-      "Both run at the same time, with gets and conditional updates by etcd's API. Exits with 1 if a request outside the restarts has failed."
+      "Both run at the same time, with gets and conditional updates by etcd's API. A failed request ends the command."
     },
     mixinStandardHelpOptions = true)
 public final class ColdCommand implements Callable<Integer> {
@@ -89,11 +89,7 @@ public final class ColdCommand implements Callable<Integer> {
             "p" + percentile + " in the " + seconds / 2 + " s after the restarts, ms",
             latencies.stream().map(each -> each.getValueAtPercentile(percentile) / 1e6));
       }
-      long failed = Stream.concat(full.stream(), light.stream())
-          .mapToLong(LoadGenerator::errors)
-          .sum();
-      System.out.println("\nFailed requests: " + failed);
-      return failed == 0 ? 0 : 1;
+      return 0;
     }
   }
 
@@ -103,6 +99,7 @@ public final class ColdCommand implements Callable<Integer> {
     List<Histogram> latencies = loads.stream().map(LoadGenerator::interval).toList();
     for (LoadGenerator load : loads) {
       load.stop();
+      load.requireNoFailure();
     }
     return latencies;
   }

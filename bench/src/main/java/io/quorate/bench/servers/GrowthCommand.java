@@ -107,9 +107,7 @@ public final class GrowthCommand implements Callable<Integer> {
     List<Integer> regions = new ArrayList<>();
     do {
       Waits.pause(Duration.ofSeconds(1));
-      if (load.errors() > 0) {
-        throw new IllegalStateException("a put of the load has failed");
-      }
+      load.requireNoFailure();
       longest.add(load.interval().getMaxValue());
       regions.add(client.placement().listRegions().join().size());
     } while (load.successes() < count);

@@ -43,7 +43,7 @@ public final class ConnectionOptions {
       paramLabel = "TIME",
       defaultValue = DEFAULT_TIMEOUT,
       description = "Timeout of the whole request. Default: ${DEFAULT-VALUE}.")
-  private Duration timeout = Duration.ZERO;
+  private Duration timeout = Quantities.duration(DEFAULT_TIMEOUT);
 
   @Option(
       names = "--user",
