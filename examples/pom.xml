@@ -10,7 +10,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <quorate.version>0.6.0</quorate.version>
+    <quorate.version>0.7.0</quorate.version>
     <!-- The folder maven/ of a release. -->
     <quorate.repository>file:///tmp/release/maven</quorate.repository>
   </properties>

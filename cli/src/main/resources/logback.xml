@@ -2,6 +2,7 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
+    <filter class="io.quorate.cli.JraftLogFilter"/>
     <target>System.err</target>
     <encoder><pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0} %msg%n%ex{short}</pattern></encoder>
   </appender>

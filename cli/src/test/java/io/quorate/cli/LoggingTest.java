@@ -2,6 +2,8 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.spi.FilterReply;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
@@ -34,6 +36,21 @@ class LoggingTest {
     assertThat(Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport")
             .isLoggable(Level.INFO))
         .isFalse();
+  }
+
+  @Test
+  void aLeaderThatStepsDownIsNoError() {
+    assertThat(afterFailedChange("Status[EPERM<1008>: Leader stepped down]"))
+        .isEqualTo(FilterReply.DENY);
+    assertThat(afterFailedChange("Status[EIO<1014>: Corrupted LogStorage]"))
+        .isEqualTo(FilterReply.NEUTRAL);
+  }
+
+  private static FilterReply afterFailedChange(String status) {
+    LoggingEvent event = new LoggingEvent();
+    event.setMessage("Fail to run ConfigurationChangeDone, status: {}.");
+    event.setArgumentArray(new Object[] {status});
+    return new JraftLogFilter().decide(event);
   }
 
   @Test
