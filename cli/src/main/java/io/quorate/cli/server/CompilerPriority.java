@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the JVM's optimizing compiler yield to requests, on Linux. While the processors are
+ * Lets the JVM's optimizing compiler yield to requests, on Linux. If the processors stay
  * saturated, the compiler gets its priority back, since only its work ends the saturation. Has a
  * thread of its own.
  */
@@ -35,6 +35,12 @@ public final class CompilerPriority {
   /** A compiler starves if it waits so many times longer than it runs. */
   private static final int STARVED_RATIO = 9;
 
+  /**
+   * Longer than the burst of a start. A compiler with its usual priority prolongs a backlog, and
+   * starves the compilers of other processes.
+   */
+  static final int STARVED_PERIODS = 15;
+
   static final int RESTORED_PERIODS = 10;
 
   /** Position of the nice value in {@code stat}, after the name of the process. */
@@ -43,13 +49,18 @@ public final class CompilerPriority {
   /**
    * A compiler thread at one moment. Pure.
    *
+   * @param starvedPeriods in how many periods in a row it has starved at the lowest priority
    * @param restoredPeriods for how many further periods it keeps the priority of the process
    */
-  record Usage(long runNanos, long waitNanos, int restoredPeriods) {
+  record Usage(long runNanos, long waitNanos, int starvedPeriods, int restoredPeriods) {
     Usage next(long run, long wait) {
+      if (!yields()) {
+        return new Usage(run, wait, starvedPeriods, restoredPeriods - 1);
+      }
       long waited = wait - waitNanos;
-      boolean starved = waited > PERIOD.toNanos() / 2 && waited > STARVED_RATIO * (run - runNanos);
-      return new Usage(run, wait, starved ? RESTORED_PERIODS : Math.max(0, restoredPeriods - 1));
+      boolean starves = waited > PERIOD.toNanos() / 2 && waited > STARVED_RATIO * (run - runNanos);
+      int starved = starves ? starvedPeriods + 1 : 0;
+      return new Usage(run, wait, starved, starved >= STARVED_PERIODS ? RESTORED_PERIODS : 0);
     }
 
     boolean yields() {
@@ -81,7 +92,7 @@ public final class CompilerPriority {
       compiledMillis = compilations.getTotalCompilationTime();
       try (Stream<Path> all = Files.list(PROCESS.resolve("task"))) {
         all.filter(thread -> read(thread, "comm").orElse("").startsWith("C2 Compiler"))
-            .forEach(thread -> threads.putIfAbsent(thread, new Usage(0, 0, 1)));
+            .forEach(thread -> threads.putIfAbsent(thread, new Usage(0, 0, 0, 1)));
       }
     }
     for (Path thread : List.copyOf(threads.keySet())) {
