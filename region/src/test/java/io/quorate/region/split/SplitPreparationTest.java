@@ -1,5 +1,6 @@
 package io.quorate.region.split;
 
+import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.KeyRange;
@@ -71,6 +72,17 @@ class SplitPreparationTest {
   void close() {
     diskResponds.complete(true);
     stores.values().forEach(SplitPreparationLoop::close);
+  }
+
+  @Test
+  void messagesHaveTheBytesOfFeatureLevel13() {
+    Map.of(
+            "10ac02a62b1598", new PreparationMessage(/* done= */ false, 300),
+            "11ac02036a87e6", new PreparationMessage(/* done= */ true, 300))
+        .forEach((hex, message) -> {
+          assertThat(HexFormat.of().formatHex(message.encode())).isEqualTo(hex);
+          assertThat(PreparationMessage.decode(HexFormat.of().parseHex(hex))).isEqualTo(message);
+        });
   }
 
   @Test
