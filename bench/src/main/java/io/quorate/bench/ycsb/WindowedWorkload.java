@@ -55,7 +55,15 @@ public final class WindowedWorkload extends Workload {
     common.putAll(properties);
     // The zipfian distribution makes room for the inserts of so many operations.
     common.setProperty("operationcount", common.getProperty("recordcount"));
-    DaemonThreads.unstarted(this::serve, "ycsb-windows").start();
+  }
+
+  /** YCSB calls this when the thread has connected. The first window waits for that. */
+  @Override
+  public @Nullable Object initThread(Properties properties, int thread, int threads) {
+    if (thread == threads - 1) {
+      DaemonThreads.unstarted(this::serve, "ycsb-windows").start();
+    }
+    return null;
   }
 
   @Override
