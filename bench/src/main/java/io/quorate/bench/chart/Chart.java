@@ -105,7 +105,7 @@ public final class Chart {
           mark.color(),
           x(mark.second()),
           HEIGHT,
-          HEIGHT - 6 - 14 * (i % MARK_ROWS),
+          14 * (1 + i % MARK_ROWS),
           escape(mark.text()));
     }
   }

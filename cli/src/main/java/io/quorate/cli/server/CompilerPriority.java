@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the JVM's optimizing compiler yield to requests, on Linux. If the processors stay
- * saturated, the compiler gets its priority back, since only its work ends the saturation. Has a
- * thread of its own.
+ * Lets the JVM's optimizing compiler yield to requests, on Linux. If the processors stay saturated,
+ * the compiler gets its priority back, since only its work ends the saturation. Has a thread of its
+ * own.
  */
 public final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);

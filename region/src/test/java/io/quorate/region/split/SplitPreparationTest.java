@@ -1,6 +1,5 @@
 package io.quorate.region.split;
 
-import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.KeyRange;
@@ -11,6 +10,7 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
