@@ -12,8 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,10 @@ public final class WindowedWorkload extends Workload {
   private static final Logger LOG = LoggerFactory.getLogger(WindowedWorkload.class);
   private static final Pattern FAILURE = Pattern.compile("-FAILED: Count=[1-9]");
 
-  /** Has a permit for each thread during a window. Fair, so that a window can end. */
-  private final Semaphore running = new Semaphore(0, /* fair= */ true);
+  /** Operations hold the read lock. The write lock is held between the windows. */
+  private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock(/* fair= */ true);
 
+  private final CompletableFuture<Boolean> firstLocked = new CompletableFuture<>();
   private final LongAdder operations = new LongAdder();
   private final Properties common = new Properties();
 
@@ -63,6 +65,7 @@ public final class WindowedWorkload extends Workload {
     if (thread == threads - 1) {
       DaemonThreads.unstarted(this::serve, "ycsb-windows").start();
     }
+    firstLocked.join();
     return null;
   }
 
@@ -73,18 +76,19 @@ public final class WindowedWorkload extends Workload {
 
   @Override
   public boolean doTransaction(DB db, @Nullable Object state) {
-    running.acquireUninterruptibly();
+    gate.readLock().lock();
     try {
       Workload workload = current;
       return workload != null && workload.doTransaction(db, state);
     } finally {
       operations.increment();
-      running.release();
+      gate.readLock().unlock();
     }
   }
 
   private void serve() {
     Path results = Path.of(common.getProperty("windows.results"));
+    pause();
     try (BufferedReader requests =
         Files.newBufferedReader(Path.of(common.getProperty("windows.requests")))) {
       for (String line; (line = requests.readLine()) != null; ) {
@@ -95,15 +99,14 @@ public final class WindowedWorkload extends Workload {
       LOG.error("window failed", e);
     } finally {
       current = null;
-      running.release();
+      gate.writeLock().unlock();
     }
   }
 
   private String measure(List<String> request) throws WorkloadException {
     Measurements measurements = Measurements.getMeasurements();
-    int threads = Integer.parseInt(common.getProperty("threadcount"));
     current = workload(request.subList(2, request.size()));
-    running.release(threads);
+    gate.writeLock().unlock();
     Waits.pause(Duration.ofSeconds(Long.parseLong(request.get(0))));
     String warmup = measurements.getSummary();
     long before = operations.sum();
@@ -111,8 +114,14 @@ public final class WindowedWorkload extends Workload {
     Waits.pause(Duration.ofSeconds(Long.parseLong(request.get(1))));
     double rate = (operations.sum() - before) * 1e9 / (System.nanoTime() - start);
     // The operations in progress may be the slowest ones.
-    running.acquireUninterruptibly(threads);
+    pause();
     return row(rate, warmup, measurements.getSummary());
+  }
+
+  /** Waits for the operations in progress, and lets no further one begin. */
+  private void pause() {
+    gate.writeLock().lock();
+    firstLocked.complete(true);
   }
 
   private Workload workload(List<String> letterAndProperties) throws WorkloadException {
