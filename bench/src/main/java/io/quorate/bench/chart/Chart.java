@@ -102,11 +102,7 @@ public final class Chart {
       Mark mark = marks.get(i);
       append(
           "<path class=\"mark\" stroke=\"%1$s\" d=\"M%2$.1f 0V%3$d\"/><text x=\"%2$.1f\" dx=\"4\" y=\"%4$d\">%5$s</text>",
-          mark.color(),
-          x(mark.second()),
-          HEIGHT,
-          14 * (1 + i % MARK_ROWS),
-          escape(mark.text()));
+          mark.color(), x(mark.second()), HEIGHT, 14 * (1 + i % MARK_ROWS), escape(mark.text()));
     }
   }
 
