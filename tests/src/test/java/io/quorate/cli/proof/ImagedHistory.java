@@ -1,5 +1,7 @@
 package io.quorate.cli.proof;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
@@ -10,6 +12,7 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.proto.ChangeServerRequest;
+import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ServerMember;
 import io.quorate.raft.storage.DatabaseReader;
 import io.quorate.region.storage.RegionReader;
@@ -122,7 +125,7 @@ final class ImagedHistory {
     if (server > PLACEMENT_MAX) {
       start(server, "--join=" + servers.peerUrl(1));
     } else {
-      client
+      ChangeServerResponse added = client
           .placement()
           .group()
           .servers()
@@ -131,6 +134,7 @@ final class ImagedHistory {
                   .setMemberId(100L + server)
                   .addPeerUrls(servers.peerUrl(server))))
           .join();
+      assertThat(added.getDone()).as("%s", added).isTrue();
       Set<Integer> members = servers.running();
       members.add(server);
       start(server, "--initial-cluster-state=existing " + servers.initialCluster(members));

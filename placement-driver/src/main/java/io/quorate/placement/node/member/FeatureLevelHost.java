@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class FeatureLevelHost {
       new RepeatedFailureLog("raising the feature level failed", LOG::info);
   private final MemberClient client;
   private final LongSupplier nanoTime;
+  private final AtomicBoolean raising = new AtomicBoolean();
 
   @GuardedBy("this")
   private final Map<StoreId, Report> stores = new HashMap<>();
@@ -104,7 +106,10 @@ public final class FeatureLevelHost {
     return levels;
   }
 
-  /** Asks and decides what is due; called often by the leader's loop. */
+  /**
+   * Called often by the leader's loop. Asks the other members once per round, but decides at each
+   * call: a new cluster needs its level for the first request.
+   */
   public void tick() {
     ClusterImage image = group.image();
     if (image.featureLevel() >= Protocol.FEATURE_LEVEL_MAX) {
@@ -113,12 +118,13 @@ public final class FeatureLevelHost {
     Map<Long, String> addresses = group.addresses();
     long own = group.log().self().store();
     OptionalLong next;
+    boolean roundDue;
     synchronized (this) {
       long now = nanoTime.getAsLong();
-      if (now - roundAt < ROUND_NANOS) {
-        return;
+      roundDue = now - roundAt >= ROUND_NANOS;
+      if (roundDue) {
+        roundAt = now;
       }
-      roundAt = now;
       long leading = group.log().leadership().term();
       if (term != leading) {
         // What was reported to an earlier leader may be about a process that was replaced since.
@@ -132,7 +138,7 @@ public final class FeatureLevelHost {
     }
     if (next.isPresent()) {
       raise(next.getAsLong());
-    } else {
+    } else if (roundDue) {
       addresses.forEach((member, address) -> {
         if (member != own) {
           request(member, address);
@@ -142,10 +148,19 @@ public final class FeatureLevelHost {
   }
 
   private void raise(long level) {
+    if (!raising.compareAndSet(false, true)) {
+      return;
+    }
     group.propose(
         new RaiseFeatureLevel(level),
-        error -> failedProposals.failed("level=" + level + " cause=" + error.getMessage()),
-        done -> LOG.info("feature level raised: level={}", level));
+        error -> {
+          raising.set(false);
+          failedProposals.failed("level=" + level + " cause=" + error.getMessage());
+        },
+        done -> {
+          raising.set(false);
+          LOG.info("feature level raised: level={}", level);
+        });
   }
 
   private void request(long member, String address) {
