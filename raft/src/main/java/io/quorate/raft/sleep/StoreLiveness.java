@@ -52,7 +52,10 @@ public final class StoreLiveness {
 
   /** Called when the stream from the store has ended. */
   public void onStreamEnded(long store) {
-    contacts.computeIfPresent(store, (id, last) -> last.down(Connection.CLOSED));
+    contacts.computeIfPresent(
+        store,
+        (id, last) ->
+            last.connection() == Connection.REFUSED ? last : last.down(Connection.CLOSED));
   }
 
   /**

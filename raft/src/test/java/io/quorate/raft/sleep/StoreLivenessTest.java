@@ -37,6 +37,13 @@ class StoreLivenessTest {
   }
 
   @Test
+  void theLateEndOfAStreamKeepsARefusal() {
+    liveness.onRefused(STORE, 0);
+    liveness.onStreamEnded(STORE);
+    assertThat(liveness.isRefusing(STORE)).isTrue();
+  }
+
+  @Test
   void aStoreOfAnOlderBuildReturnsWithoutHeartbeats() {
     for (LongConsumer connect :
         List.<LongConsumer>of(liveness::onReached, liveness::onStreamOpened)) {
