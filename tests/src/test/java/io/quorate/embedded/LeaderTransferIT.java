@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.model.StoreId;
 import io.quorate.proto.OperatorStatus;
 import io.quorate.region.serve.RegionHost;
+import io.quorate.store.StoreConfig.RaftTimings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,9 +17,16 @@ import org.junit.jupiter.api.Test;
 class LeaderTransferIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  /** A leader steps down if this JVM, which other tests share, pauses for so long. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+
   @Test
   void leaderKeepsServingWhenPdOrdersATransferToAKilledStore() {
-    try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(3).start()) {
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .stores(3)
+        .configureStores(
+            config -> config.withRaft(new RaftTimings(ELECTION_TIMEOUT, Duration.ofMillis(200))))
+        .start()) {
       RegionHost leader = await()
           .atMost(TIMEOUT)
           .until(() -> leader(cluster), Optional::isPresent)
@@ -26,7 +34,9 @@ class LeaderTransferIT {
       int killed = cluster.store(1).orElseThrow().ledRegions() == 0 ? 1 : 2;
       StoreId target = cluster.store(killed).orElseThrow().identity().store();
       cluster.killStore(killed);
-      await().atMost(TIMEOUT).until(() -> leader.silenceOf(target).toSeconds() >= 1);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> leader.silenceOf(target).compareTo(ELECTION_TIMEOUT) >= 0);
 
       List<OperatorStatus> ordered = cluster
           .client()
