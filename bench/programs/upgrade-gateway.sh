@@ -68,9 +68,9 @@ stop_gateway_client() {
 
 has_derived_key() { [[ $(new_token | cut -d. -f1) == eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCIsImtpZCI6* ]]; }
 
-# After the upgrade of all other processes: the gateway follows, and then one of the old build serves no tenant.
-upgrade_gateway() {
-  local token=
+# After the upgrade of all other processes the gateway follows. One of the old build then serves the tenant only if it knows such keys.
+upgrade_gateway() { # feature level of the old build
+  local token='' derived_keys_level=11
   stop_gateway_client
   stop_gateway
   start_gateway "$quorate"
@@ -81,6 +81,12 @@ upgrade_gateway() {
   stop_gateway_client
   stop_gateway
   start_gateway "$old_quorate"
-  [[ $(login) == *'too old'* ]] || die "a gateway of the old build lets the tenant log in"
+  if (($1 < derived_keys_level)); then
+    [[ $(login) == *'too old'* ]] || die "a gateway of the old build lets the tenant log in"
+  else
+    token=$(new_token)
+    [[ $(post kv/range '{"key": "Y291bnQ="}') == *"\"value\":\"$(printf %s "$(cat "$work/count")" | base64)\""* ]] \
+      || die "a gateway of the old build does not serve the tenant"
+  fi
   stop_gateway
 }
