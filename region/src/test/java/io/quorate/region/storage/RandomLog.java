@@ -202,6 +202,10 @@ public final class RandomLog {
           random.nextBoolean() ? earlier() : Math.max(1, state.gcSafePoint() - random.nextInt(30));
       // Versions that share a position hide each other from garbage collection by the change index.
       int sub = ++restoredSub;
+      if (!newestWins && at > state.gcSafePoint()) {
+        // The log drops the sub-revisions of a backup, whose history a real restore compacts.
+        at = unusedRevision();
+      }
       kvs.add(new KeyVersion(
           key,
           newestWins && random.nextInt(4) == 0
