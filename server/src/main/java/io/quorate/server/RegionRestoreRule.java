@@ -99,8 +99,17 @@ final class RegionRestoreRule {
       Bytes from = owners.floorKey(range.start());
       return owners.tailMap(from == null ? range.start() : from).values().stream()
           .takeWhile(owner -> owner.region().range().overlaps(range))
-          .anyMatch(owner -> owner.report().getRevision() > replica.report().getRevision());
+          .anyMatch(owner -> !hasReached(replica, owner.report().getRevision()));
     });
+  }
+
+  /** Until it replays a merge, a volume has both sides, and either may have the last write. */
+  private boolean hasReached(Replica replica, long revision) {
+    return replica.report().getRevision() >= revision
+        || replicas()
+            .filter(other -> other.peer().store().equals(replica.peer().store()))
+            .filter(other -> other.region().range().overlaps(replica.region().range()))
+            .anyMatch(other -> other.report().getRevision() >= revision);
   }
 
   long lastRevision() {

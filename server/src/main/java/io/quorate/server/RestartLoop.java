@@ -24,6 +24,10 @@ import org.slf4j.LoggerFactory;
 final class RestartLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartLoop.class);
   private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** Servers that start within this time of each other compare their volumes before any vote. */
+  private static final Duration START_WINDOW = Duration.ofSeconds(5);
+
   private static final int ROUNDS_PER_LOG = 10;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -74,9 +78,11 @@ final class RestartLoop implements AutoCloseable {
    */
   void awaitStart() {
     String logged = "";
+    long began = System.nanoTime();
     for (int round = 0; !Thread.currentThread().isInterrupted(); round++) {
       Map<String, ServerDescription> found = query();
-      Step step = rule().decide(found);
+      RestartRule rule = rule();
+      Step step = rule.decide(found);
       if (step instanceof Step.Refuse refuse) {
         throw new StoreStartException(refuse.cause().message());
       } else if (step instanceof Step.Report) {
@@ -88,6 +94,9 @@ final class RestartLoop implements AutoCloseable {
           logged = wait.reason();
           LOG.info("waiting to start: cause={}", logged);
         }
+        LockSupport.parkNanos(PAUSE.toNanos());
+      } else if (System.nanoTime() - began < START_WINDOW.toNanos()
+          && rule.mayMissNewerVolume(found)) {
         LockSupport.parkNanos(PAUSE.toNanos());
       } else {
         volume.withdrawReport();

@@ -1,10 +1,12 @@
 package io.quorate.server;
 
+import io.quorate.failure.Advice;
 import io.quorate.model.ServerMembers;
 import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.placement.node.member.AdmissionRule.Refusal;
 import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerDescription;
+import io.quorate.proto.ServerMember;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +54,7 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
       return new Step.Refuse(refusal.get());
     }
     return runningElsewhere(found)
+        .or(() -> aheadOfCluster(found))
         .or(() -> outdatedVoter(found))
         .<Step>map(Step.Wait::new)
         .orElseGet(Step.Start::new);
@@ -67,6 +70,15 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
     return refusal(found).orElse(Refusal.OLDER_COPY) == Refusal.OLDER_COPY
         ? new RestoreRule(own, List.copyOf(processes.values())).decide()
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether the cluster is stopped, and a member does not respond. Only its volume could
+   * show that the others are older copies, so it gets a moment to start.
+   */
+  boolean mayMissNewerVolume(Map<String, ServerDescription> found) {
+    return others(found).noneMatch(RestoreRule::isLive)
+        && new RestoreRule(own, others(found).toList()).absent().findAny().isPresent();
   }
 
   /** Returns what ends the server even after it has started its PD member. */
@@ -90,6 +102,34 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
         .filter(address -> !address.isEmpty() && !ServerMembers.isAt(own.getClaim(), address))
         .findFirst()
         .map(address -> "this member still runs at " + address);
+  }
+
+  /**
+   * A cluster that has forgotten a committed generation of this server runs on older copies. The
+   * logs of this directory could then win an election, and replace committed entries.
+   */
+  private Optional<String> aheadOfCluster(Map<String, ServerDescription> found) {
+    long committed = generationIn(own).orElse(0L);
+    // Only the plan of a restore skips generations, and it has compared all logs.
+    boolean planned = own.getClaim().getGeneration() > committed + 1;
+    boolean forgotten = others(found)
+        .filter(RestoreRule::isLive)
+        .filter(other -> other.getLeading()
+            || other.getTable().getVersion() >= own.getTable().getVersion())
+        .anyMatch(other -> generationIn(other).orElse(committed) < committed);
+    return forgotten && !planned
+        ? Optional.of(
+            "the cluster has started from older copies without this data directory. To keep its later writes, stop all servers, restore their volumes again, and run 'quorate recover volumes' on each. "
+                + Advice.NEW_DIRECTORY)
+        : Optional.empty();
+  }
+
+  /** Returns the generation of this directory in the records that a server has. */
+  private Optional<Long> generationIn(ServerDescription server) {
+    return server.getTable().getServersList().stream()
+        .filter(member -> member.getIncarnation() == own.getIncarnation())
+        .map(ServerMember::getGeneration)
+        .max(Long::compare);
   }
 
   /** The two could elect a leader without the entries that the outdated directory has forgotten. */

@@ -231,7 +231,8 @@ final class RestoreRule {
     return states().anyMatch(RestoreState::hasConsent);
   }
 
-  private Stream<ServerMember> absent() {
+  /** Returns the members that do not respond. */
+  Stream<ServerMember> absent() {
     return records.stream()
         .filter(RestoreRule::isRequired)
         .filter(member -> servers.stream()

@@ -122,6 +122,19 @@ class RestoreRuleTest {
   }
 
   @Test
+  void aMergeThatAVolumeHasYetToReplayIsNoWrite() {
+    for (ServerDescription.Builder server : List.of(first, second, third)) {
+      volume(server).setReplicas(0, replica(1, "", "", 2, 3));
+    }
+    volume(first).addReplicas(replica(2, "m", "", 1, 1).setRevision(40));
+    volume(second).addReplicas(replica(2, "m", "", 1, 1)).getReplicasBuilder(0).setRevision(40);
+    assertThat(decide(first, second, third)).isInstanceOf(Step.Restore.class);
+
+    volume(third).getReplicasBuilder(0).setRevision(51);
+    assertWaits(decide(first, second, third), "clients wrote between the snapshots");
+  }
+
+  @Test
   void serverThatIsLeftOutNeverReturns() {
     assertWaits(decide(first, second), "--lost-servers m3");
     first.getRestoreBuilder().getConsentBuilder().addLostServers("m3");
@@ -145,6 +158,38 @@ class RestoreRuleTest {
 
     assertThat(decide(first, server(2, 3), third)).isEqualTo(new Step.Refuse(Refusal.OLDER_COPY));
     assertThat(decide(third, server(2, 3))).isEqualTo(new Step.Start());
+  }
+
+  @Test
+  void newerVolumeStaysOutOfAClusterThatRunsOnOlderOnes() {
+    // The others have passed the generations that the third volume knows.
+    first.setClaim(member(1, 9)).setTable(table(9).toBuilder().setServers(2, member(3, 1)));
+    first.getRestoreBuilder().setServing(true);
+    assertWaits(decide(third, first), "has started from older copies");
+
+    first.setLeading(true).getTableBuilder().setVersion(2);
+    assertWaits(decide(third, first), "has started from older copies");
+  }
+
+  @Test
+  void neitherALaggingFollowerNorAPlannedRestoreKeepsANewerVolumeOut() {
+    first.setClaim(member(1, 9)).getRestoreBuilder().setServing(true);
+    assertThat(decide(third, first)).isEqualTo(new Step.Start());
+
+    assertThat(decide(third.setClaim(member(3, 1_003)), first.setLeading(true)))
+        .isEqualTo(new Step.Start());
+  }
+
+  @Test
+  void onlyAStoppedClusterWithASilentMemberMayMissANewerVolume() {
+    RestartRule rule = new RestartRule(first.build(), Map.of());
+    ServerDescription.Builder other = server(2, 1);
+    assertThat(rule.mayMissNewerVolume(Map.of("at2", other.build()))).isTrue();
+    assertThat(rule.mayMissNewerVolume(
+            Map.of("at2", other.build(), "at3", server(3, 1).build())))
+        .isFalse();
+    assertThat(rule.mayMissNewerVolume(Map.of("at2", other.setLeading(true).build())))
+        .isFalse();
   }
 
   @Test
