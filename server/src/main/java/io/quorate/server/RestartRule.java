@@ -119,7 +119,7 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
         .anyMatch(other -> generationIn(other).orElse(committed) < committed);
     return forgotten && !planned
         ? Optional.of(
-            "the cluster has started from older copies without this data directory. To keep its later writes, stop all servers, restore their volumes again, and run 'quorate recover volumes' on each. "
+            "the cluster has started from older copies without this data directory: stop this server. To keep its later writes, and lose all writes since that start, stop all servers, restore their volumes again, and run 'quorate recover volumes' on each. "
                 + Advice.NEW_DIRECTORY)
         : Optional.empty();
   }
