@@ -92,13 +92,17 @@ final class RegionRestoreRule {
     return owned.gapsFrom(Bytes.EMPTY);
   }
 
-  /** Returns whether a volume lacks a write that another one has. */
+  /**
+   * Returns whether the volume of a region's member lacks a write of that region. A volume keeps a
+   * replica that has moved away until its next flush, so former members prove nothing.
+   */
   boolean hasWritesBetween() {
     return replicas().anyMatch(replica -> {
       KeyRange range = replica.region().range();
       Bytes from = owners.floorKey(range.start());
       return owners.tailMap(from == null ? range.start() : from).values().stream()
           .takeWhile(owner -> owner.region().range().overlaps(range))
+          .filter(owner -> owner.region().peerOn(replica.peer().store()).isPresent())
           .anyMatch(owner -> !hasReached(replica, owner.report().getRevision()));
     });
   }

@@ -135,6 +135,17 @@ class RestoreRuleTest {
   }
 
   @Test
+  void aReplicaThatHasMovedAwayLacksNoWrite() {
+    for (ServerDescription.Builder member : List.of(second, third)) {
+      volume(member).getReplicasBuilder(0).setRevision(51).getRegionBuilder().removePeers(0);
+    }
+    assertThat(plan().getRegions(0).getOutdatedList()).containsExactly(Wire.peer(Peer.voter(1, 11)));
+
+    volume(third).getReplicasBuilder(0).setRevision(52);
+    assertWaits(decide(first, second, third), "clients wrote between the snapshots");
+  }
+
+  @Test
   void serverThatIsLeftOutNeverReturns() {
     assertWaits(decide(first, second), "--lost-servers m3");
     first.getRestoreBuilder().getConsentBuilder().addLostServers("m3");

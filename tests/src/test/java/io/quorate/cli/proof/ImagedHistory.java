@@ -1,5 +1,7 @@
 package io.quorate.cli.proof;
 
+import io.quorate.raft.GroupId;
+import io.quorate.model.PeerRole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.ClientConfig;
@@ -186,27 +188,42 @@ final class ImagedHistory {
 
   private void takeImages(Set<Integer> which) {
     steps.add("moment " + ++moment);
-    // A check succeeds when each replica has applied all before it.
+    // A check succeeds when each member has applied all before it.
     servers.must("region check --wait");
+    List<RegionDescriptor> regions;
+    try (QuorateClient client = open()) {
+      regions = regions(client);
+    }
     for (int server : which) {
       Path files = servers.image(server);
-      images.add(new Image(server, moment, servers.running(), files, heldBy(files)));
+      RangeSet voting = RangeSet.of(regions.stream()
+          .filter(region -> region.peerOn(new StoreId(server)).filter(peer -> peer.role() == PeerRole.VOTER).isPresent())
+          .map(RegionDescriptor::range)
+          .toList());
+      images.add(new Image(server, moment, servers.running(), files, appliedBy(files, voting)));
     }
   }
 
-  /** PD may move replicas at any time, so only the image knows its ranges. */
-  private Map<Bytes, Long> heldBy(Path image) {
-    RangeSet held = new RangeSet();
+  /**
+   * PD may move replicas at any time, so only the image knows its ranges. A voter must have all
+   * writes. A replica that has moved away stays until the next flush, with the writes of its log.
+   */
+  private Map<Bytes, Long> appliedBy(Path image, RangeSet voting) {
+    Map<Bytes, Long> applied = new TreeMap<>();
     try (DatabaseReader database = DatabaseReader.open(ServerDirectory.store(image))) {
       RegionReader reader = RegionReader.of(database).orElseThrow();
-      database.groups().stream()
-          .map(group -> reader.replica(new RegionId(group.value())))
-          .filter(replica -> replica.state() == ReplicaRecord.State.HELD)
-          .flatMap(replica -> replica.descriptor().stream())
-          .forEach(region -> held.add(region.range()));
+      for (GroupId group : database.groups()) {
+        reader.previewReplay(new RegionId(group.value())).ifPresent(replica -> {
+          KeyRange held = replica.region().range();
+          database.readLog(group, replica.applied(), replica::add);
+          written.forEach((key, revision) -> {
+            if (held.contains(key) && (voting.covers(KeyRange.single(key)) || revision <= replica.revision())) {
+              applied.put(key, revision);
+            }
+          });
+        });
+      }
     }
-    Map<Bytes, Long> applied = new TreeMap<>(written);
-    applied.keySet().removeIf(key -> !held.covers(KeyRange.single(key)));
     return applied;
   }
 
