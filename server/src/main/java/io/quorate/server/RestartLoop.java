@@ -89,6 +89,8 @@ final class RestartLoop implements AutoCloseable {
         volume.publishReport();
       } else if (step instanceof Step.Restore restore) {
         volume.adopt(restore.plan());
+      } else if (step instanceof Step.SetExcluded set) {
+        volume.setExcluded(set.excluded());
       } else if (step instanceof Step.Wait wait) {
         if (round % ROUNDS_PER_LOG == 0 || !wait.reason().equals(logged)) {
           logged = wait.reason();
@@ -131,7 +133,7 @@ final class RestartLoop implements AutoCloseable {
   }
 
   private Map<String, ServerDescription> query() {
-    volume.readConsent();
+    volume.refresh();
     Map<String, ServerDescription> found = queries.responses(queries.describe(contacts));
     if (found.values().stream().noneMatch(RestoreRule::isLive)) {
       // A restore needs the servers without a PD, too, and those that this copy does not know yet.

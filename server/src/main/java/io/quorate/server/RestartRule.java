@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  * @param group peer addresses of the PD group as the directory knows it
  */
 record RestartRule(ServerDescription own, Map<Long, String> group) {
+  private static final String EXCLUDED =
+      "the cluster has started from older copies without this data directory. To keep its later writes, and lose all writes since that start, stop all servers, restore all volumes again, and run 'quorate recover volumes' on each. If the other volumes are lost, remove the file server/excluded. "
+          + Advice.NEW_DIRECTORY;
+
   /** What the server does next. */
   sealed interface Step {
     record Start() implements Step {}
@@ -38,14 +42,25 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
 
     /** Stores the plan of that restore, and decides again. */
     record Restore(RestorePlan plan) implements Step {}
+
+    /** Stores whether the directory must stay out of the cluster, and decides again. */
+    record SetExcluded(boolean excluded) implements Step {}
   }
 
   /** @param found the responses by address; they may include that of this process */
   Step decide(Map<String, ServerDescription> found) {
-    Optional<Step> restore = restore(found);
-    if (restore.isPresent()) {
-      return restore.get();
+    if (own.getRestore().getExcluded()) {
+      return isAheadOfCluster(found) || others(found).noneMatch(this::confirmsGeneration)
+          ? new Step.Wait(EXCLUDED)
+          : new Step.SetExcluded(/* excluded= */ false);
     }
+    Step step = restore(found).orElseGet(() -> restart(found));
+    return (step instanceof Step.Start || step instanceof Step.Wait) && isAheadOfCluster(found)
+        ? new Step.SetExcluded(/* excluded= */ true)
+        : step;
+  }
+
+  private Step restart(Map<String, ServerDescription> found) {
     Optional<Refusal> refusal = refusal(found)
         .or(() -> others(found).anyMatch(other -> other.getIncarnation() == own.getIncarnation())
             ? Optional.of(Refusal.RUNNING_TWICE)
@@ -54,7 +69,6 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
       return new Step.Refuse(refusal.get());
     }
     return runningElsewhere(found)
-        .or(() -> aheadOfCluster(found))
         .or(() -> outdatedVoter(found))
         .<Step>map(Step.Wait::new)
         .orElseGet(Step.Start::new);
@@ -108,7 +122,7 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
    * A cluster that has forgotten a committed generation of this server runs on older copies. The
    * logs of this directory could then win an election, and replace committed entries.
    */
-  private Optional<String> aheadOfCluster(Map<String, ServerDescription> found) {
+  private boolean isAheadOfCluster(Map<String, ServerDescription> found) {
     long committed = generationIn(own).orElse(0L);
     // Only the plan of a restore skips generations, and it has compared all logs.
     boolean planned = own.getClaim().getGeneration() > committed + 1;
@@ -117,11 +131,12 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
         .filter(other -> other.getLeading()
             || other.getTable().getVersion() >= own.getTable().getVersion())
         .anyMatch(other -> generationIn(other).orElse(committed) < committed);
-    return forgotten && !planned
-        ? Optional.of(
-            "the cluster has started from older copies without this data directory: stop this server. To keep its later writes, and lose all writes since that start, stop all servers, restore their volumes again, and run 'quorate recover volumes' on each. "
-                + Advice.NEW_DIRECTORY)
-        : Optional.empty();
+    return forgotten && !planned;
+  }
+
+  /** A leader that has only lagged must not exclude this directory for good. */
+  private boolean confirmsGeneration(ServerDescription other) {
+    return generationIn(other).orElse(0L) >= generationIn(own).orElse(0L);
   }
 
   /** Returns the generation of this directory in the records that a server has. */
@@ -152,9 +167,11 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
             + " runs with an outdated data directory: stop it");
   }
 
+  /** The records of an excluded directory would outdate the servers that run. */
   private Stream<ServerDescription> others(Map<String, ServerDescription> found) {
     return found.values().stream()
-        .filter(other -> other.getProcess() != own.getProcess() && !isForeign(other));
+        .filter(other -> other.getProcess() != own.getProcess() && !isForeign(other))
+        .filter(other -> !other.getRestore().getExcluded());
   }
 
   private boolean isForeign(ServerDescription other) {

@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import com.google.protobuf.Message;
 import io.quorate.api.Internal;
+import io.quorate.file.DurableFile;
 import io.quorate.file.FileStatus;
 import io.quorate.proto.RestoreConsent;
 import io.quorate.proto.RestorePlan;
@@ -12,6 +13,7 @@ import io.quorate.proto.VolumeReport;
 import io.quorate.store.StoreStartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -36,6 +38,7 @@ public final class RestoredVolume {
   private volatile Optional<RestoreConsent> consent = Optional.empty();
   private volatile Optional<VolumeReport> report = Optional.empty();
   private volatile boolean serving;
+  private volatile boolean excluded;
 
   /** Must precede the start of the PD member. */
   RestoredVolume(Path root, ServerDirectory directory) {
@@ -43,7 +46,7 @@ public final class RestoredVolume {
     this.directory = directory;
     plan = read(MessageFile.PLAN).orElse(RestorePlan.getDefaultInstance());
     logged = loggedRecords();
-    readConsent();
+    refresh();
   }
 
   /**
@@ -94,8 +97,28 @@ public final class RestoredVolume {
     return FileStatus.exists(directory.placement().resolve("db"));
   }
 
-  void readConsent() {
+  /** Reads the files that the operator may change while the server waits. */
+  void refresh() {
     consent = read(MessageFile.CONSENT);
+    excluded = FileStatus.exists(exclusionFile());
+  }
+
+  /** An exclusion is durable when the method returns. */
+  void setExcluded(boolean value) {
+    try {
+      if (value) {
+        DurableFile.replace(exclusionFile(), new byte[0]);
+      } else {
+        Files.deleteIfExists(exclusionFile());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    excluded = value;
+  }
+
+  private Path exclusionFile() {
+    return ServerDirectory.own(root).resolve("excluded");
   }
 
   private <M extends Message> Optional<M> read(MessageFile<M> file) {
@@ -166,7 +189,8 @@ public final class RestoredVolume {
   RestoreState state() {
     ServerMembership membership = directory.membership();
     RestorePlan last = plan;
-    RestoreState.Builder state = RestoreState.newBuilder().setServing(serving).setLogged(logged);
+    RestoreState.Builder state =
+        RestoreState.newBuilder().setServing(serving).setExcluded(excluded).setLogged(logged);
     consent
         .filter(given -> given.getGenerationNonce() == membership.getGenerationNonce())
         .ifPresent(state::setConsent);

@@ -139,7 +139,8 @@ class RestoreRuleTest {
     for (ServerDescription.Builder member : List.of(second, third)) {
       volume(member).getReplicasBuilder(0).setRevision(51).getRegionBuilder().removePeers(0);
     }
-    assertThat(plan().getRegions(0).getOutdatedList()).containsExactly(Wire.peer(Peer.voter(1, 11)));
+    assertThat(plan().getRegions(0).getOutdatedList())
+        .containsExactly(Wire.peer(Peer.voter(1, 11)));
 
     volume(third).getReplicasBuilder(0).setRevision(52);
     assertWaits(decide(first, second, third), "clients wrote between the snapshots");
@@ -176,10 +177,28 @@ class RestoreRuleTest {
     // The others have passed the generations that the third volume knows.
     first.setClaim(member(1, 9)).setTable(table(9).toBuilder().setServers(2, member(3, 1)));
     first.getRestoreBuilder().setServing(true);
-    assertWaits(decide(third, first), "has started from older copies");
+    assertThat(decide(third, first)).isEqualTo(new Step.SetExcluded(/* excluded= */ true));
 
     first.setLeading(true).getTableBuilder().setVersion(2);
-    assertWaits(decide(third, first), "has started from older copies");
+    assertThat(decide(third, first)).isEqualTo(new Step.SetExcluded(/* excluded= */ true));
+  }
+
+  @Test
+  void excludedVolumeWaitsUntilAnotherServerConfirmsItsGeneration() {
+    third.getRestoreBuilder().setExcluded(true).setConsent(RestoreConsent.getDefaultInstance());
+    assertWaits(decide(third), "has started from older copies");
+    assertWaits(decide(third, first, second), "has started from older copies");
+    assertWaits(
+        decide(third, first.setLeading(true), server(2, 3)), "has started from older copies");
+
+    assertThat(decide(third, server(2, 3))).isEqualTo(new Step.SetExcluded(/* excluded= */ false));
+  }
+
+  @Test
+  void excludedVolumeOutdatesNoOtherServer() {
+    third.getRestoreBuilder().setExcluded(true);
+
+    assertThat(decide(first, server(2, 1), third)).isEqualTo(new Step.Start());
   }
 
   @Test

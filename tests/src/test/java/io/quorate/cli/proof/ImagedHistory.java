@@ -1,7 +1,5 @@
 package io.quorate.cli.proof;
 
-import io.quorate.raft.GroupId;
-import io.quorate.model.PeerRole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.ClientConfig;
@@ -9,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.PeerRole;
 import io.quorate.model.RangeSet;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -16,9 +15,9 @@ import io.quorate.model.StoreId;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ServerMember;
+import io.quorate.raft.GroupId;
 import io.quorate.raft.storage.DatabaseReader;
 import io.quorate.region.storage.RegionReader;
-import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.server.ServerDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,7 +196,10 @@ final class ImagedHistory {
     for (int server : which) {
       Path files = servers.image(server);
       RangeSet voting = RangeSet.of(regions.stream()
-          .filter(region -> region.peerOn(new StoreId(server)).filter(peer -> peer.role() == PeerRole.VOTER).isPresent())
+          .filter(region -> region
+              .peerOn(new StoreId(server))
+              .filter(peer -> peer.role() == PeerRole.VOTER)
+              .isPresent())
           .map(RegionDescriptor::range)
           .toList());
       images.add(new Image(server, moment, servers.running(), files, appliedBy(files, voting)));
@@ -217,7 +219,8 @@ final class ImagedHistory {
           KeyRange held = replica.region().range();
           database.readLog(group, replica.applied(), replica::add);
           written.forEach((key, revision) -> {
-            if (held.contains(key) && (voting.covers(KeyRange.single(key)) || revision <= replica.revision())) {
+            if (held.contains(key)
+                && (voting.covers(KeyRange.single(key)) || revision <= replica.revision())) {
               applied.put(key, revision);
             }
           });

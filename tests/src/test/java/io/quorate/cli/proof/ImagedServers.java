@@ -139,6 +139,7 @@ final class ImagedServers implements AutoCloseable {
 
   private static void stop(Started server) {
     server.thread().interrupt();
+    eventually().alias("the start ends").until(server.node()::isDone);
     var unused = server.node().thenAccept(ServerNode::close);
   }
 
