@@ -135,17 +135,21 @@ final class RestartLoop implements AutoCloseable {
   private Map<String, ServerDescription> query() {
     volume.refresh();
     Map<String, ServerDescription> found = queries.responses(queries.describe(contacts));
-    if (found.values().stream().noneMatch(RestoreRule::isLive)) {
+    Set<String> queried = new TreeSet<>(contacts);
+    queried.add(settings.self());
+    while (found.values().stream().noneMatch(RestoreRule::isLive)) {
       // A restore needs the servers without a PD, too, and those that this copy does not know yet.
       Set<String> further =
           new TreeSet<>(volume.state().hasConsent() ? settings.contacts() : List.of());
       Stream.concat(Stream.of(own.description()), found.values().stream())
-          .flatMap(server -> server.getTable().getServersList().stream())
-          .filter(RestoreRule::isRequired)
+          .flatMap(RestoreRule::membersKnownTo)
           .flatMap(server -> server.getPeerUrlsList().stream())
           .forEach(url -> further.add(address(url)));
-      further.removeAll(contacts);
-      further.remove(settings.self());
+      further.removeAll(queried);
+      if (further.isEmpty()) {
+        break;
+      }
+      queried.addAll(further);
       found.putAll(queries.responses(queries.describe(further)));
     }
     return found;

@@ -61,6 +61,13 @@ final class RestoreRule {
         && server.getRole() != Role.REMOVED;
   }
 
+  /** Returns the members to query. A new one is in PD's log seconds before it is in the table. */
+  static Stream<ServerMember> membersKnownTo(ServerDescription server) {
+    return tablesOf(server)
+        .flatMap(table -> table.getServersList().stream())
+        .filter(RestoreRule::isRequired);
+  }
+
   /** Returns whether the server has found a PD leader since its start. */
   static boolean isLive(ServerDescription server) {
     return server.getLeading() || server.getRestore().getServing();
@@ -233,7 +240,12 @@ final class RestoreRule {
 
   /** Returns the members that do not respond. */
   Stream<ServerMember> absent() {
-    return records.stream()
+    Stream<ServerMember> added =
+        tables().max(Comparator.comparingLong(ServerTable::getVersion)).stream()
+            .flatMap(table -> table.getServersList().stream())
+            .filter(member ->
+                records.stream().noneMatch(known -> known.getStoreId() == member.getStoreId()));
+    return Stream.concat(records.stream(), added)
         .filter(RestoreRule::isRequired)
         .filter(member -> servers.stream()
             .noneMatch(server -> server.getClaim().getStoreId() == member.getStoreId()));
@@ -246,8 +258,11 @@ final class RestoreRule {
   }
 
   private Stream<ServerTable> tables() {
-    return servers.stream()
-        .flatMap(server -> Stream.of(server.getTable(), server.getRestore().getLogged()));
+    return servers.stream().flatMap(RestoreRule::tablesOf);
+  }
+
+  private static Stream<ServerTable> tablesOf(ServerDescription server) {
+    return Stream.of(server.getTable(), server.getRestore().getLogged());
   }
 
   private Stream<RestoreState> states() {

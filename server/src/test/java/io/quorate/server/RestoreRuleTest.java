@@ -242,6 +242,16 @@ class RestoreRuleTest {
   }
 
   @Test
+  void restoreWaitsForAMemberThatOnlyTheLogOfAPdNames() {
+    first.getTableBuilder().removeServers(2);
+    first.getRestoreBuilder().setLogged(table(1).toBuilder().setVersion(2));
+    first.getRestoreBuilder().getConsentBuilder().addLostServers("m2");
+
+    assertWaits(decide(first), "the servers [m3] do not respond");
+    assertThat(RestoreRule.membersKnownTo(first.build())).contains(member(3, 1));
+  }
+
+  @Test
   void replicasFromBeforeAMergeDoNotRun() {
     for (ServerDescription.Builder older : List.of(first, second)) {
       volume(older)
