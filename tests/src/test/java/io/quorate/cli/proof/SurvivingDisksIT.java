@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Draws which crash images of a cluster survive, and follows docs/recovery.md. Afterwards each
  * range serves or is named as lost, the writes of the images are readable, and new revisions are
- * above theirs.
+ * above theirs. An image with keys of a lost range must yield them in a recovery of its own.
  *
  * <p>{@code -Dseeds=N} runs more histories, and {@code -Dquorate.disasters=N} more draws for each.
  * Even seeds have four servers, so that replicas move and ranges get lost.
@@ -122,6 +122,18 @@ class SurvivingDisksIT {
       if (lost.isEmpty() && named.ranges().isEmpty()) {
         servers.awaitReady();
         servers.must("region check --wait");
+      }
+      recoverOlderImagesAlone(named);
+    }
+
+    /** A replica that has missed a split or merge cannot run beside the newer regions. */
+    private void recoverOlderImagesAlone(RangeSet lost) {
+      for (Image image : survivors) {
+        if (image.applied().keySet().stream().map(KeyRange::single).anyMatch(lost::covers)) {
+          servers.stopAll();
+          System.out.println("alone: " + image);
+          new Disaster(servers, history, List.of(image)).recoverAndCheck(/* idle= */ false);
+        }
       }
     }
 
