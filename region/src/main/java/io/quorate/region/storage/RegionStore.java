@@ -183,6 +183,14 @@ public final class RegionStore {
     return Math.min(last, settledLimit);
   }
 
+  /**
+   * Returns the last revision before a write whose locks are not in the table yet;
+   * {@code Long.MAX_VALUE} if there is none. Must be read before the table.
+   */
+  public long settledLimit() {
+    return settledLimit;
+  }
+
   /** Limits {@link #settledRevision} until the next call. Apply thread only. */
   void limitSettledRevision(long revision) {
     settledLimit = revision;

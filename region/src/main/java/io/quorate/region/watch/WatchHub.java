@@ -187,10 +187,12 @@ public final class WatchHub {
    */
   @GuardedBy("this")
   private long bound(Cursor cursor) {
+    // The events of a write precede its new locks, which may commit below them.
+    long limit = store.settledLimit();
     LockTable locks = epochState.locks();
     return locks.lowestCommit() == Long.MAX_VALUE
-        ? Long.MAX_VALUE
-        : locks.lowestCommit(cursor.spec().range()) - 1;
+        ? limit
+        : Math.min(limit, locks.lowestCommit(cursor.spec().range()) - 1);
   }
 
   private synchronized long deliverableUpTo(Cursor cursor) {
@@ -299,11 +301,14 @@ public final class WatchHub {
   }
 
   /**
-   * Adds a watcher. Called on the region's mailbox. Returns false if the region no longer contains
+   * Adds a watcher. Called on the region's mailbox. Returns false if the region does not contain
    * its range.
    */
   synchronized boolean open(Cursor cursor) {
-    if (!store.descriptor().range().contains(cursor.spec().range())) {
+    KeyRange range = cursor.spec().range();
+    // Until it is notified of a merge, the hub lacks the right region's locks and last revision.
+    if (!store.descriptor().range().contains(range)
+        || !epochState.descriptor().range().contains(range)) {
       return false;
     }
     watchers.add(cursor);

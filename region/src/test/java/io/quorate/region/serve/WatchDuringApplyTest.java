@@ -1,0 +1,172 @@
+package io.quorate.region.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionEpoch;
+import io.quorate.proto.WatchEvent;
+import io.quorate.proto.WatchResponse;
+import io.quorate.raft.LogEntry;
+import io.quorate.region.command.Command;
+import io.quorate.region.command.IdempotencyKey;
+import io.quorate.region.command.LogCommands;
+import io.quorate.region.command.LoggedCommand;
+import io.quorate.region.command.MergeStep;
+import io.quorate.region.command.Put;
+import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.command.txn.Prewrite;
+import io.quorate.region.command.txn.PrimaryTxnCommand;
+import io.quorate.region.merge.MergeListener;
+import io.quorate.region.storage.RegionStore;
+import io.quorate.region.storage.SharedStoreConfig;
+import io.quorate.region.storage.TestStore;
+import io.quorate.region.transaction.LockHolder;
+import io.quorate.region.transaction.ReadWriteSet;
+import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.WriteLock;
+import io.quorate.region.watch.WatchFactory;
+import io.quorate.region.watch.WatchLimits;
+import io.quorate.region.watch.WatchSink;
+import io.quorate.region.watch.WatchSpec;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Serves a watcher in the middle of an apply, as a watch thread may. */
+class WatchDuringApplyTest {
+  private static final Bytes BORDER = Bytes.utf8("m");
+
+  @TempDir
+  Path directory;
+
+  private final WatchFactory watches =
+      new WatchFactory(WatchLimits.defaults(), new SimpleMeterRegistry());
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final List<WatchResponse> responses = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void watcherDoesNotPassALockOfTheSameWrite(boolean live) throws InvalidProtocolBufferException {
+    try (TestStore disk = new TestStore(directory, SharedStoreConfig.defaults())) {
+      RegionStore store = disk.create(1, KeyRange.ALL);
+      RegionStateMachine machine = machine(store);
+      watch(machine);
+      if (live) {
+        serve();
+      }
+      TxnId txn = new TxnId(1, 1);
+      Bytes key = Bytes.utf8("locked");
+      Prewrite prewrite = new Prewrite(
+          new LockHolder(txn, 10, key, 1000),
+          new ReadWriteSet(
+              List.of(new ReadWriteSet.Write(key, new WriteLock.Intent(0, false, 0, key))),
+              List.of()),
+          List.of());
+
+      // A follower applies together what its leader has applied before and after revision 20.
+      machine.apply(
+          List.of(entry(store, 2, 0, prewrite), entry(store, 3, 30, Put.of(BORDER, BORDER))));
+      serve();
+      assertThat(responses).allMatch(response -> response.getResolved() < 20);
+
+      machine.apply(
+          List.of(entry(store, 4, 0, new PrimaryTxnCommand.Commit(txn, key, 20, List.of()))));
+      serve();
+      assertThat(revisions()).containsExactly(20L, 30L);
+    }
+  }
+
+  @Test
+  void mergedRangeIsRefusedUntilTheHubKnowsItsLocks() {
+    try (TestStore disk = new TestStore(directory, SharedStoreConfig.defaults())) {
+      RegionStore left = disk.create(1, KeyRange.of(Bytes.EMPTY, BORDER));
+      RegionStore right = disk.create(2, KeyRange.of(BORDER, Bytes.EMPTY));
+      RegionStateMachine machine = machine(left);
+      left.changes()
+          .merge(2, 1, new MergeStep.Prepare(left.descriptor().epoch(), right.descriptor()));
+      right
+          .changes()
+          .merge(
+              2,
+              1,
+              new MergeStep.Freeze(right.descriptor().epoch(), left.descriptor().id(), 2));
+      left.changes().merge(3, 1, new MergeStep.Commit(2));
+      assertThat(left.descriptor().range()).isEqualTo(KeyRange.ALL);
+
+      watch(machine);
+      assertThat(machine.watchers().isWatched()).isFalse();
+
+      machine.apply(List.of(entry(left, 4, 30, Put.of(BORDER, BORDER))));
+      watch(machine);
+      assertThat(machine.watchers().isWatched()).isTrue();
+    }
+  }
+
+  @SuppressWarnings("deprecation") // The hook runs between the events and the locks of a write.
+  private RegionStateMachine machine(RegionStore store) {
+    return new RegionStateMachine(
+        store,
+        new RegionStateMachine.Parts(
+            (region, index, mutations) -> serve(),
+            NoSplitListener.INSTANCE,
+            MergeListener.NONE,
+            Runnable::run,
+            watches));
+  }
+
+  private static LogEntry entry(RegionStore store, long index, long revision, Command command) {
+    RegionEpoch epoch = store.descriptor().epoch();
+    LoggedCommand logged =
+        new LoggedCommand(revision, epoch.version(), IdempotencyKey.NONE, command);
+    return new LogEntry(
+        index, 1, Bytes.wrap(LogCodec.encode(LogCommands.of(epoch, List.of(logged)))));
+  }
+
+  private void watch(RegionStateMachine machine) {
+    WatchSink sink = new WatchSink() {
+      @Override
+      public boolean ready() {
+        return true;
+      }
+
+      @Override
+      public void send(WatchResponse response) {
+        responses.add(response);
+      }
+
+      @Override
+      public void flush() {}
+    };
+    watches
+        .connect(sink, tasks::add, () -> 0, watch -> watch.admit(machine.watchers(), () -> {}))
+        .create(
+            new WatchSpec(1, KeyRange.ALL, 1, false, false, false, false),
+            machine.descriptor().id(),
+            machine.descriptor().epoch().version());
+  }
+
+  private void serve() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+  }
+
+  private List<Long> revisions() throws InvalidProtocolBufferException {
+    List<Long> revisions = new ArrayList<>();
+    for (WatchResponse response : responses) {
+      for (ByteString event : response.getEventsList()) {
+        revisions.add(WatchEvent.parseFrom(event).getKv().getModRevision());
+      }
+    }
+    return revisions;
+  }
+}
