@@ -130,8 +130,14 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
         .filter(RestoreRule::isLive)
         .filter(other -> other.getLeading()
             || other.getTable().getVersion() >= own.getTable().getVersion())
-        .anyMatch(other -> generationIn(other).orElse(committed) < committed);
+        .anyMatch(
+            other -> generationIn(other).orElse(isOlderCopy(other) ? 0 : committed) < committed);
     return forgotten && !planned;
+  }
+
+  /** A missing record alone proves nothing, since a rebuilt PD has none. */
+  private boolean isOlderCopy(ServerDescription other) {
+    return records(own).contradiction(other.getClaim()).equals(Optional.of(Refusal.OLDER_COPY));
   }
 
   /** A leader that has only lagged must not exclude this directory for good. */

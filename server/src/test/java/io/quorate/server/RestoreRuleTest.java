@@ -184,6 +184,14 @@ class RestoreRuleTest {
   }
 
   @Test
+  void missingRecordExcludesAVolumeOnlyIfTheLeaderIsAnOlderCopy() {
+    first.setLeading(true).getTableBuilder().removeServers(2);
+    assertThat(decide(third, first)).isEqualTo(new Step.SetExcluded(/* excluded= */ true));
+
+    assertThat(decide(third, first.setClaim(member(1, 3)))).isEqualTo(new Step.Start());
+  }
+
+  @Test
   void excludedVolumeWaitsUntilAnotherServerConfirmsItsGeneration() {
     third.getRestoreBuilder().setExcluded(true).setConsent(RestoreConsent.getDefaultInstance());
     assertWaits(decide(third), "has started from older copies");
