@@ -128,8 +128,9 @@ final class GroupChanges {
   private void nudge(CompletableFuture<Status> ended) {
     timers.later(NUDGE_MILLIS, () -> {
       long term = group.leadership().leadingTerm();
-      if (!ended.isDone() && term > 0) {
-        node.apply(new Task(LogEntry.EMPTY_DATA, status -> {}, term));
+      if (!ended.isDone()
+          && term > 0
+          && node.tryApply(new Task(LogEntry.EMPTY_DATA, status -> {}, term))) {
         nudge(ended);
       }
     });

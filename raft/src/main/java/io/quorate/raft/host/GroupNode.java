@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -55,6 +56,23 @@ final class GroupNode extends NodeImpl {
       return work.get();
     } finally {
       writeLock.unlock();
+    }
+  }
+
+  /**
+   * Passes a task to jraft. Returns false if the node is stopping or has stopped. jraft may then
+   * never complete the task.
+   */
+  boolean tryApply(Task task) {
+    try {
+      apply(task);
+      return true;
+    } catch (RuntimeException e) {
+      // jraft throws IllegalStateException during its shutdown, and NullPointerException after it.
+      if (getNodeState().compareTo(State.STATE_SHUTTING) < 0) {
+        throw e;
+      }
+      return false;
     }
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.Task;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.Leadership;
@@ -29,7 +28,7 @@ import java.util.concurrent.Executor;
 /** The log of one replica, implemented with jraft. Thread-safe; never blocks. */
 final class JraftLog<R> implements ReplicatedLog<R> {
   private final Group group;
-  private final NodeImpl node;
+  private final GroupNode node;
   private final RaftConfig config;
   /**
    * Runs calls that take the node's lock. A vote may hold this lock while it blocks on disk I/O.
@@ -119,14 +118,11 @@ final class JraftLog<R> implements ReplicatedLog<R> {
     Proposal<R> proposal = started.get();
     group.followers().catchUp().onProposed(data.length, System.nanoTime());
     group.listener().beforeAppend();
-    try {
-      node.apply(new Task(ByteBuffer.wrap(data), proposal, expectedTerm));
-    } catch (IllegalStateException stopping) {
-      // jraft throws in addition to failing the proposal. If the entry was already queued, its
-      // outcome is unknown here.
-      proposal.fail(new LogException(Kind.INDETERMINATE, String.valueOf(stopping.getMessage())));
+    String stopped = "group=" + group.id() + " is stopped";
+    if (!node.tryApply(new Task(ByteBuffer.wrap(data), proposal, expectedTerm))) {
+      proposal.fail(new LogException(Kind.INDETERMINATE, stopped));
     }
-    group.proposals().handed(proposal, "group=" + group.id() + " is stopped");
+    group.proposals().handed(proposal, stopped);
     return proposal.response();
   }
 

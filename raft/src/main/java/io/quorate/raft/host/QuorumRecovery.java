@@ -157,7 +157,9 @@ public final class QuorumRecovery {
       Task task = new Task();
       task.setData(ByteBuffer.wrap(first));
       task.setExpectedTerm(term);
-      group.node().apply(task);
+      if (!group.node().tryApply(task)) {
+        LOG.warn("group stopped before the first entry of its recovery: group={}", group.id());
+      }
     } else if (checks > 0 && group.ended().isEmpty()) {
       timers.later(CHECK_MILLIS, () -> appendWhenLeading(group, first, checks - 1));
     }

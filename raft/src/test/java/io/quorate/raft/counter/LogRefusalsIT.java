@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogException;
 import io.quorate.raft.LogException.Kind;
+import io.quorate.raft.LogListener;
 import io.quorate.raft.ReplicatedLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,27 @@ class LogRefusalsIT {
       CounterStore leader = cluster.leader(1);
       cluster.partition().isolate(leader.id());
       ReplicatedLog<Long> log = leader.log(1);
+      assertThat(kind(log.propose(Counters.add("n", 1), log.leadership().term())))
+          .isEqualTo(Kind.INDETERMINATE);
+    }
+  }
+
+  @Test
+  void proposalFailsIfTheGroupStopsBeforeItIsAppended() {
+    try (CounterCluster cluster = new CounterCluster(directory, 3, config -> config)) {
+      cluster.create(1, EVERYWHERE);
+      CounterStore leader = cluster.leader(1);
+      ReplicatedLog<Long> log = leader.log(1);
+      log.setListener(new LogListener() {
+        @Override
+        public void beforeAppend() {
+          leader.host().stop(new GroupId(1));
+        }
+
+        @Override
+        public void beforeTermChange() {}
+      });
+
       assertThat(kind(log.propose(Counters.add("n", 1), log.leadership().term())))
           .isEqualTo(Kind.INDETERMINATE);
     }
