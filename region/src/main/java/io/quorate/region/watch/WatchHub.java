@@ -187,8 +187,9 @@ public final class WatchHub {
    */
   @GuardedBy("this")
   private long bound(Cursor cursor) {
-    // The events of a write precede its new locks, which may commit below them.
-    long limit = store.settledLimit();
+    // The events of a write precede its new locks, which may commit below them. None commits at 1,
+    // and a response cannot report 0.
+    long limit = Math.max(1, store.settledLimit());
     LockTable locks = epochState.locks();
     return locks.lowestCommit() == Long.MAX_VALUE
         ? limit

@@ -21,6 +21,7 @@ import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.merge.MergeListener;
+import io.quorate.region.order.ResolvedRevision;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.TestStore;
@@ -28,6 +29,7 @@ import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
+import io.quorate.region.watch.WatchConnection;
 import io.quorate.region.watch.WatchFactory;
 import io.quorate.region.watch.WatchLimits;
 import io.quorate.region.watch.WatchSink;
@@ -44,6 +46,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Serves a watcher in the middle of an apply, as a watch thread may. */
 class WatchDuringApplyTest {
   private static final Bytes BORDER = Bytes.utf8("m");
+  private static final Bytes LOCKED = Bytes.utf8("locked");
+  private static final TxnId TXN = new TxnId(1, 1);
+  private static final Prewrite PREWRITE = new Prewrite(
+      new LockHolder(TXN, 10, LOCKED, 1000),
+      new ReadWriteSet(
+          List.of(new ReadWriteSet.Write(LOCKED, new WriteLock.Intent(0, false, 0, LOCKED))),
+          List.of()),
+      List.of());
 
   @TempDir
   Path directory;
@@ -63,25 +73,39 @@ class WatchDuringApplyTest {
       if (live) {
         serve();
       }
-      TxnId txn = new TxnId(1, 1);
-      Bytes key = Bytes.utf8("locked");
-      Prewrite prewrite = new Prewrite(
-          new LockHolder(txn, 10, key, 1000),
-          new ReadWriteSet(
-              List.of(new ReadWriteSet.Write(key, new WriteLock.Intent(0, false, 0, key))),
-              List.of()),
-          List.of());
 
       // A follower applies together what its leader has applied before and after revision 20.
       machine.apply(
-          List.of(entry(store, 2, 0, prewrite), entry(store, 3, 30, Put.of(BORDER, BORDER))));
+          List.of(entry(store, 2, 0, PREWRITE), entry(store, 3, 30, Put.of(BORDER, BORDER))));
       serve();
       assertThat(responses).allMatch(response -> response.getResolved() < 20);
 
       machine.apply(
-          List.of(entry(store, 4, 0, new PrimaryTxnCommand.Commit(txn, key, 20, List.of()))));
+          List.of(entry(store, 4, 0, new PrimaryTxnCommand.Commit(TXN, LOCKED, 20, List.of()))));
       serve();
       assertThat(revisions()).containsExactly(20L, 30L);
+    }
+  }
+
+  @Test
+  void progressRequestGetsAResponseDuringTheFirstWriteOfARegion() {
+    try (TestStore disk = new TestStore(directory, SharedStoreConfig.defaults())) {
+      RegionStore store = disk.create(1, KeyRange.ALL);
+      RegionStateMachine machine = machine(store);
+      watch(machine).progress(1);
+      serve();
+      responses.clear();
+      machine
+          .watchers()
+          .resolved(new ResolvedRevision(store.descriptor().epoch().version(), 5, 1, 0));
+
+      machine.apply(
+          List.of(entry(store, 2, 0, PREWRITE), entry(store, 3, 30, Put.of(BORDER, BORDER))));
+      serve();
+
+      assertThat(responses)
+          .singleElement()
+          .satisfies(response -> assertThat(response.getResolved()).isBetween(1L, 10L));
     }
   }
 
@@ -131,7 +155,7 @@ class WatchDuringApplyTest {
         index, 1, Bytes.wrap(LogCodec.encode(LogCommands.of(epoch, List.of(logged)))));
   }
 
-  private void watch(RegionStateMachine machine) {
+  private WatchConnection watch(RegionStateMachine machine) {
     WatchSink sink = new WatchSink() {
       @Override
       public boolean ready() {
@@ -146,12 +170,13 @@ class WatchDuringApplyTest {
       @Override
       public void flush() {}
     };
-    watches
-        .connect(sink, tasks::add, () -> 0, watch -> watch.admit(machine.watchers(), () -> {}))
-        .create(
-            new WatchSpec(1, KeyRange.ALL, 1, false, false, false, false),
-            machine.descriptor().id(),
-            machine.descriptor().epoch().version());
+    WatchConnection connection = watches.connect(
+        sink, tasks::add, () -> 0, watch -> watch.admit(machine.watchers(), () -> {}));
+    connection.create(
+        new WatchSpec(1, KeyRange.ALL, 1, false, false, false, false),
+        machine.descriptor().id(),
+        machine.descriptor().epoch().version());
+    return connection;
   }
 
   private void serve() {
