@@ -140,9 +140,13 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
     return records(own).contradiction(other.getClaim()).equals(Optional.of(Refusal.OLDER_COPY));
   }
 
-  /** A leader that has only lagged must not exclude this directory for good. */
+  /**
+   * A leader that has only lagged must not exclude this directory for good. A server that is still
+   * starting may be another late volume.
+   */
   private boolean confirmsGeneration(ServerDescription other) {
-    return generationIn(other).orElse(0L) >= generationIn(own).orElse(0L);
+    return RestoreRule.isLive(other)
+        && generationIn(other).orElse(0L) >= generationIn(own).orElse(0L);
   }
 
   /** Returns the generation of this directory in the records that a server has. */

@@ -192,14 +192,18 @@ class RestoreRuleTest {
   }
 
   @Test
-  void excludedVolumeWaitsUntilAnotherServerConfirmsItsGeneration() {
+  void excludedVolumeWaitsUntilARunningClusterConfirmsItsGeneration() {
     third.getRestoreBuilder().setExcluded(true).setConsent(RestoreConsent.getDefaultInstance());
     assertWaits(decide(third), "has started from older copies");
     assertWaits(decide(third, first, second), "has started from older copies");
     assertWaits(
         decide(third, first.setLeading(true), server(2, 3)), "has started from older copies");
 
-    assertThat(decide(third, server(2, 3))).isEqualTo(new Step.SetExcluded(/* excluded= */ false));
+    // This could be a second late volume.
+    assertWaits(decide(third, server(2, 3)), "has started from older copies");
+
+    assertThat(decide(third, server(2, 3).setLeading(true)))
+        .isEqualTo(new Step.SetExcluded(/* excluded= */ false));
   }
 
   @Test

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class SimDisk {
   ServerIdentity identity;
   ServerMembership membership = ServerMembership.getDefaultInstance();
+  boolean excluded;
   long store;
   final long storeIncarnation;
 
@@ -34,6 +35,7 @@ final class SimDisk {
     SimDisk copy = new SimDisk(identity.incarnation());
     copy.identity = identity;
     copy.membership = membership;
+    copy.excluded = excluded;
     copy.store = store;
     copy.seat = seat;
     copy.term = term;

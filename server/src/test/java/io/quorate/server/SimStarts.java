@@ -45,6 +45,8 @@ final class SimStarts {
       RestartRule.Step step = rule.decide(found);
       if (step instanceof RestartRule.Step.Refuse refuse) {
         cluster.refuse(server, refuse.cause());
+      } else if (step instanceof RestartRule.Step.SetExcluded set) {
+        server.disk.excluded = set.excluded();
       } else if (step instanceof RestartRule.Step.Start) {
         server.disk.identity =
             server.disk.identity.withMembers(server.disk.identity.group(server.address()));
@@ -155,6 +157,9 @@ final class SimStarts {
             && other.seat() != 0
             && cluster.reaches(other, server))
         .forEach(other -> description.putRunningPlacement(other.seat(), other.address()));
+    if (server.disk.excluded) {
+      description.getRestoreBuilder().setExcluded(true);
+    }
     return description
         .setClaim(server.claim())
         .setTable(server.disk.membership.getTable())
