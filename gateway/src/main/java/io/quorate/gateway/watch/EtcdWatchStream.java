@@ -328,7 +328,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   /** Lets a watch continue after the next progress notification, or after a timeout. */
-  void hold(ServedWatch watch, long bytes) {
+  void hold(ServedWatch watch) {
     long limit = progress.limit();
     if (held.isEmpty()) {
       heldAt = limit;
@@ -341,11 +341,15 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
           }));
     }
     held.add(watch);
-    if (memory.tryGrow(bytes)) {
+  }
+
+  /** Reserves memory for events until the hold ends. Returns false if there is none. */
+  boolean tryReserveHeld(long bytes) {
+    boolean reserved = memory.tryGrow(bytes);
+    if (reserved) {
       heldBytes += bytes;
-    } else {
-      progress.release();
     }
+    return reserved;
   }
 
   private void releaseHeld() {

@@ -163,12 +163,22 @@ final class ServedWatch implements Subscription.Listener {
       }
       finishUpdate();
     } else if (events.get(0).revision() <= current.revision()) {
-      stream.hold(this, WatchResponses.bytes(events));
+      hold();
     } else if (subscription == null) {
       finishUpdate();
     } else {
       large = new LargeRevision(events.get(0).revision(), stream.newLargeMessage());
       proceed();
+    }
+  }
+
+  /** Waits for a progress notification. Events without memory are read again afterwards. */
+  private void hold() {
+    stream.hold(this);
+    if (!events.isEmpty() && !stream.tryReserveHeld(WatchResponses.bytes(events))) {
+      update = new WatchUpdate(List.of(), events.get(0).revision() - 1, 0);
+      events = List.of();
+      unsubscribe();
     }
   }
 
@@ -241,7 +251,7 @@ final class ServedWatch implements Subscription.Listener {
     }
     if (revision.revision > stream.progress().limit()) {
       stream.progress().reached(this, revision.revision - 1);
-      stream.hold(this, WatchResponses.bytes(events));
+      hold();
       return false;
     }
     large = null;

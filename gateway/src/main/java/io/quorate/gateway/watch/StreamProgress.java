@@ -22,8 +22,8 @@ import java.util.function.LongConsumer;
  */
 final class StreamProgress<W> {
   /**
-   * Maximum number of pending requests. Beyond it the oldest is dropped, as in etcd while a watch
-   * lags.
+   * Maximum number of pending requests. Beyond it a new one replaces the newest. If the oldest were
+   * dropped, a stream that keeps lagging would answer none.
    */
   private static final int REQUESTS_MAX = 16;
 
@@ -76,7 +76,7 @@ final class StreamProgress<W> {
   /** Adds a request for progress to at least a revision. */
   void request(long revision) {
     if (requests.size() >= REQUESTS_MAX) {
-      requests.remove();
+      requests.removeLast();
     }
     requests.add(revision);
   }

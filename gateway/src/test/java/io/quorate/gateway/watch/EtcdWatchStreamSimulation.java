@@ -38,6 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * One stream with one or many watches, while writes never pause. Watches lag, the client reads
@@ -65,6 +67,15 @@ class EtcdWatchStreamSimulation {
   @Seeds(200)
   void equalWatches(long seed) {
     Run run = new Run(seed, 5);
+    run.equal = true;
+    run.play();
+  }
+
+  /** With these seeds the stream is slower than the writes. All but 265 also lack memory. */
+  @ParameterizedTest
+  @ValueSource(longs = {153, 265, 704, 958})
+  void streamThatKeepsLaggingReportsProgress(long seed) {
+    Run run = new Run(seed, 8);
     run.equal = true;
     run.play();
   }
