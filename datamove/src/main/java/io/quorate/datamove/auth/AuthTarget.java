@@ -1,5 +1,7 @@
 package io.quorate.datamove.auth;
 
+import io.quorate.datamove.transfer.CopyRun;
+import java.util.Optional;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
@@ -25,8 +27,26 @@ public final class AuthTarget {
 
   private final AuthClient auth;
 
+  /** The condition of every change of users and roles. */
+  private final Optional<CopyChange> fence;
+
   public AuthTarget(QuorateClient client) {
+    this(client, Optional.empty());
+  }
+
+  private AuthTarget(QuorateClient client, Optional<CopyChange> fence) {
     this.auth = client.placement().auth();
+    this.fence = fence;
+  }
+
+  /**
+   * Returns a target whose users and roles change only while the run keeps its present phase.
+   *
+   * @hidden
+   */
+  public static AuthTarget of(CopyRun run) {
+    return new AuthTarget(
+        run.client(), run.hasClosed() ? Optional.of(run.changeTo(run.phase())) : Optional.empty());
   }
 
   /** Returns whether authentication is enabled. */
@@ -84,7 +104,7 @@ public final class AuthTarget {
       return;
     }
     AuthPlan.calls(source, auth.export().join())
-        .forEach(call -> auth.administer(call).join());
+        .forEach(call -> change(call.toBuilder()));
     if (!AuthPlan.calls(source, auth.export().join()).isEmpty()) {
       throw new BackupException(
           "users and roles changed while they were copied, or a placement driver has an older version: upgrade it and run the command again");
@@ -101,12 +121,12 @@ public final class AuthTarget {
     present
         .users()
         .keySet()
-        .forEach(name -> send(AdministerRequest.newBuilder()
+        .forEach(name -> change(AdministerRequest.newBuilder()
             .setUserDelete(AuthUserDeleteRequest.newBuilder().setName(name))));
     present
         .roles()
         .keySet()
-        .forEach(name -> send(AdministerRequest.newBuilder()
+        .forEach(name -> change(AdministerRequest.newBuilder()
             .setRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name))));
     return List.copyOf(present.users().keySet());
   }
@@ -130,6 +150,11 @@ public final class AuthTarget {
     if (!isEnabled()) {
       send(call.setEnable(AuthEnableRequest.getDefaultInstance()));
     }
+  }
+
+  private void change(AdministerRequest.Builder call) {
+    fence.ifPresent(call::setCopy);
+    send(call);
   }
 
   private AdministerResponse send(AdministerRequest.Builder call) {

@@ -94,7 +94,7 @@ public final class IncompleteCopy {
       retries.run(
           () -> LeaseGrants.forEach(client.leases().list().join(), client.leases()::revoke));
       if (!copy.getSource().isEmpty()) {
-        discardUsers(new AuthTarget(client), retries, progress);
+        discardUsers(AuthTarget.of(run), retries, progress);
       }
       // The change index still names the erased versions. The barrier keeps the GC safe point
       // below the versions of the next restore.

@@ -267,7 +267,7 @@ public final class RestoreLoop {
     retries.join(() -> client.placement().history().raiseRevision(first));
     writing = true;
     listener.onWriting();
-    retries.run(() -> target.copy(auth));
+    retries.run(() -> AuthTarget.of(run).copy(auth));
     auth.users().values().stream()
         .filter(user -> PasswordHashes.isTooCostly(user.passwordHash()))
         .forEach(user -> progress.accept("warning: the password of user " + user.name()

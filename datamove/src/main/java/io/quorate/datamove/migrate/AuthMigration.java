@@ -1,5 +1,6 @@
 package io.quorate.datamove.migrate;
 
+import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.User;
 import io.quorate.client.QuorateClient;
@@ -56,7 +57,7 @@ final class AuthMigration {
    * Copies the roles and their grants. Throws {@link BackupException} if the new cluster is not
    * ready to be opened.
    */
-  AuthImage copy() {
+  AuthImage copy(CopyRun run) {
     AuthImage auth = source.auth();
     todo(auth).ifPresent(text -> {
       throw new BackupException(text + AuthTarget.OR_WITHOUT_AUTH);
@@ -71,7 +72,7 @@ final class AuthMigration {
       progress.accept("user " + name + " is not copied, since etcd does not disclose passwords");
       users.remove(name);
     });
-    target.copy(new AuthImage(0, auth.enabled(), users, auth.roles(), 0));
+    AuthTarget.of(run).copy(new AuthImage(0, auth.enabled(), users, auth.roles(), 0));
     return auth;
   }
 

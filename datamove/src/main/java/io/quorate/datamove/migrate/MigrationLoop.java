@@ -392,7 +392,7 @@ public final class MigrationLoop {
     QuorateClient client = attempt.run().client();
     CopyTarget target = attempt.target();
     Optional<AuthImage> copied =
-        settings.withoutAuth() ? Optional.empty() : Optional.of(auth.copy());
+        settings.withoutAuth() ? Optional.empty() : Optional.of(auth.copy(attempt.run()));
     progress.accept("comparing all keys with etcd");
     new KeyComparison(source, client, revision -> {
           drain(target, watch, revision);

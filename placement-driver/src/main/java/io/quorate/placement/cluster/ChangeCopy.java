@@ -1,5 +1,6 @@
 package io.quorate.placement.cluster;
 
+import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthError;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.namespace.NamespaceKeys;
@@ -16,9 +17,11 @@ import java.util.Optional;
  * Closes a namespace for a restore or migration, passes it to another run, or opens it. The end of
  * a restore also releases its GC barriers, so that no crash can leave one without the other.
  *
- * @param enable enables authentication in the same step; the default instance does not
+ * @param auth changes users, roles or authentication in the same step; the default instance does
+ *     not. With a change that keeps the state, it takes effect only while that run fills the
+ *     namespace.
  */
-public record ChangeCopy(int namespace, CopyChange change, AdministerRequest enable)
+public record ChangeCopy(int namespace, CopyChange change, AdministerRequest auth)
     implements PlacementRecord {
   private static final int SOURCE_CHARS_MAX = 256;
 
@@ -36,7 +39,8 @@ public record ChangeCopy(int namespace, CopyChange change, AdministerRequest ena
           ProposalResult.Reason.INVALID,
           "the source of a copy may have at most " + SOURCE_CHARS_MAX + " characters");
     }
-    if (now.get().equals(change.getNext())) {
+    boolean keepsState = change.getExpected().equals(change.getNext());
+    if (!keepsState && now.get().equals(change.getNext())) {
       return ReplayResult.done(image);
     }
     if (!now.get().equals(change.getExpected())) {
@@ -51,6 +55,9 @@ public record ChangeCopy(int namespace, CopyChange change, AdministerRequest ena
       }
       next = result.image();
     }
+    if (keepsState) {
+      return ReplayResult.done(next);
+    }
     Namespaces all = next.namespaces();
     return ReplayResult.done(
         next.withNamespaces(all.with(all.table().find(namespace).orElseThrow().toBuilder()
@@ -60,10 +67,10 @@ public record ChangeCopy(int namespace, CopyChange change, AdministerRequest ena
 
   private List<PlacementRecord> steps(ClusterImage own) {
     List<PlacementRecord> steps = new ArrayList<>();
-    if (enable.hasEnable()) {
-      steps.add(new ChangeAuth(enable));
+    if (AuthChange.isChange(auth)) {
+      steps.add(new ChangeAuth(auth));
     }
-    if (!InboundCopies.isClosed(change.getNext())) {
+    if (InboundCopies.isClosed(change.getExpected()) && !InboundCopies.isClosed(change.getNext())) {
       own.history().gcBarriers().keySet().stream()
           .filter(GcBarrier::isOfRestore)
           .forEach(name -> steps.add(new DeleteGcBarrier(name, DeleteGcBarrier.RELEASED)));

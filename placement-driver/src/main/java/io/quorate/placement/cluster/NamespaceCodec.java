@@ -54,7 +54,7 @@ final class NamespaceCodec {
       out.writeByte(COPY);
       out.writeInt(copy.namespace());
       PlacementCodec.writeBytes(out, copy.change().toByteArray());
-      PlacementCodec.writeBytes(out, copy.enable().toByteArray());
+      PlacementCodec.writeBytes(out, copy.auth().toByteArray());
     } else {
       throw new IllegalStateException("no encoding for " + record.getClass());
     }

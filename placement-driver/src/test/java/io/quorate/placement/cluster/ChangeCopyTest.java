@@ -1,5 +1,6 @@
 package io.quorate.placement.cluster;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Protocol;
@@ -67,6 +68,19 @@ class ChangeCopyTest {
         taken.with(change(copy(3, Phase.COPYING), copy(3, Phase.OPEN))).image();
     assertThat(open.history().gcBarriers()).containsOnlyKeys("other@1");
     assertThat(isRefused(open, change(NONE, copy(2, Phase.COPYING)))).isTrue();
+  }
+
+  @Test
+  void onlyTheCurrentRunChangesUsers() {
+    AdministerRequest.Builder add = AdministerRequest.newBuilder().setNonce(1);
+    add.getUserAddBuilder().setName("alice");
+    InboundCopy run = copy(2, Phase.COPYING);
+    ChangeCopy addUser = new ChangeCopy(0, change(run, run).change(), add.build());
+
+    assertThat(closed.with(addUser).image().auth().users()).containsOnlyKeys("alice");
+    for (InboundCopy later : List.of(copy(3, Phase.COPYING), copy(2, Phase.OPEN))) {
+      assertThat(isRefused(closed.with(change(run, later)).image(), addUser)).isTrue();
+    }
   }
 
   @Test

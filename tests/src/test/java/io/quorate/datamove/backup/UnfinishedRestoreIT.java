@@ -1,5 +1,8 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.proto.InboundCopy;
+import io.quorate.datamove.transfer.CopyRun;
+import io.quorate.datamove.auth.AuthTarget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -212,12 +215,7 @@ class UnfinishedRestoreIT {
       cluster.client().namespaces().create("shop").join();
       QuorateClient shop = cluster.client().namespace("shop");
       assertThatThrownBy(restore(Source.killed(900), shop)::run).hasMessage("killed");
-      AuthUserAddRequest.Builder user =
-          AuthUserAddRequest.newBuilder().setName("restored").setPassword("old");
-      shop.placement()
-          .auth()
-          .administer(AdministerRequest.newBuilder().setUserAdd(user).build())
-          .join();
+      addUser(shop, "restored");
 
       IncompleteCopy.discard(shop, line -> {});
 
@@ -226,6 +224,33 @@ class UnfinishedRestoreIT {
       restore(Source.whole(800), shop).run();
       assertServes(shop, Source.whole(800).kvs());
     }
+  }
+
+  @Test
+  void supersededRunRemovesNoUser() {
+    try (EmbeddedCluster cluster = start()) {
+      QuorateClient client = cluster.client();
+      assertThatThrownBy(restore(Source.killed(900), client)::run).hasMessage("killed");
+      InboundCopy unfinished = CopyRun.stateOf(client);
+      try (CopyRun frozen = CopyRun.begin(client, unfinished, unfinished.toBuilder(), line -> {})) {
+        restore(Source.whole(900), client).resume(true).run();
+        addUser(client, "live");
+
+        assertThatThrownBy(AuthTarget.of(frozen)::removeAll)
+            .hasMessageContaining(InboundCopies.SUPERSEDED);
+      }
+      assertThat(client.placement().auth().export().join().users()).containsOnlyKeys("live");
+    }
+  }
+
+  private static void addUser(QuorateClient client, String name) {
+    AuthUserAddRequest.Builder user =
+        AuthUserAddRequest.newBuilder().setName(name).setPassword("password");
+    client
+        .placement()
+        .auth()
+        .administer(AdministerRequest.newBuilder().setUserAdd(user).build())
+        .join();
   }
 
   @Test

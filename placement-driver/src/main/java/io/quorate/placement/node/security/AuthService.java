@@ -340,7 +340,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
         respond(out, done);
       }
     };
-    if (change.hasEnable() && change.hasCopy()) {
+    if (change.hasCopy()) {
       group.proposeCopy(
           new ChangeCopy(
               namespace, change.getCopy(), change.toBuilder().clearCopy().build()),
