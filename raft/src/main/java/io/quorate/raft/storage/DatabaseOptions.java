@@ -44,6 +44,7 @@ final class DatabaseOptions {
   private final BloomFilter bloom;
   private final WriteBufferManager writeBuffers;
   private final RateLimiter limiter;
+  private final long memtableBytes;
 
   /**
    * Creates the shared cache.
@@ -51,8 +52,10 @@ final class DatabaseOptions {
    * @param opened receives all native objects in the order of their creation; they must be closed
    *     in reverse order after the database
    */
-  DatabaseOptions(RaftDatabaseConfig config, Deque<AutoCloseable> opened) {
+  DatabaseOptions(RaftDatabaseConfig config, long diskBytes, Deque<AutoCloseable> opened) {
     this.config = config;
+    this.memtableBytes =
+        SpaceLimits.memtableBytes(config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR, diskBytes);
     this.opened = opened;
     this.cache = keep(new LRUCache(
         config.blockCacheBytes() + config.writeBufferBytes(),
@@ -69,8 +72,8 @@ final class DatabaseOptions {
   }
 
   /** Returns the size of a memtable of the application's families. */
-  static long memtableBytes(RaftDatabaseConfig config) {
-    return config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR;
+  long memtableBytes() {
+    return memtableBytes;
   }
 
   private <T extends AutoCloseable> T keep(T created) {
@@ -125,7 +128,7 @@ final class DatabaseOptions {
     return keep(options)
         .setTableFormatConfig(table)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setWriteBufferSize(memtableBytes(config))
+        .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(3)
         .setLevelCompactionDynamicLevelBytes(true)
         .setMaxBytesForLevelBase(256 * MB)

@@ -31,6 +31,7 @@ record OpenedDatabase(
     SyncedSequenceFile syncMarker,
     CommitIndexFile commits,
     RateLimiter limiter,
+    long memtableBytes,
     boolean segmented) {
   /** RocksDB has no status code for a locked directory, only these messages. */
   private static final List<String> LOCKED =
@@ -52,7 +53,8 @@ record OpenedDatabase(
     try {
       DurableFile.createDirectories(directory);
       NativeLibrary.load(directory);
-      DatabaseOptions sizes = new DatabaseOptions(config, opened);
+      long diskBytes = DiskSpace.of(directory).capacity();
+      DatabaseOptions sizes = new DatabaseOptions(config, diskBytes, opened);
       Map<String, ColumnFamilyOptions> specs = sizes.families(callerFamilies);
       boolean segmented = checkFiles(directory, specs, opened);
       Map<String, ColumnFamilyOptions> missing =
@@ -61,8 +63,7 @@ record OpenedDatabase(
       List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
       specs.forEach((name, spec) ->
           descriptors.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), spec)));
-      DBOptions dbOptions = sizes.database(
-          SpaceLimits.logBytes(config.walBytes(), DiskSpace.of(directory).capacity()));
+      DBOptions dbOptions = sizes.database(SpaceLimits.logBytes(config.walBytes(), diskBytes));
       if (withoutSpace) {
         DatabaseOptions.avoidWrites(dbOptions, specs.values());
       }
@@ -86,6 +87,7 @@ record OpenedDatabase(
           syncMarker,
           commits,
           sizes.limiter(),
+          sizes.memtableBytes(),
           segmented);
     } catch (RocksDBException e) {
       throw explain(directory, e);

@@ -84,7 +84,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.name = Objects.toString(directory.getFileName(), "root");
     this.bypass = new WalBypass(db, families, config.walBypassAfterBytes());
     opened.push(bypass);
-    this.pacer = new FlushPacer(db, families, DatabaseOptions.memtableBytes(config));
+    this.pacer = new FlushPacer(db, families, files.memtableBytes());
     this.writer = new LogWriter(
         db,
         bypass,

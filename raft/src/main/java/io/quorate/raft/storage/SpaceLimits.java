@@ -21,6 +21,11 @@ public record SpaceLimits(long reserve, long ballast) {
   /** Divisor for the write-ahead log on a small disk. */
   private static final int LOG_SHARE = 16;
 
+  /** Divisor for a memtable on a small disk. Three may wait for a flush: half of the reserve. */
+  private static final int MEMTABLE_SHARE = 32;
+
+  private static final long MEMTABLE_MIN = 4 * MB;
+
   public SpaceLimits {
     if (reserve < 0 || ballast < 0 || ballast > reserve) {
       throw new IllegalArgumentException(
@@ -80,5 +85,13 @@ public record SpaceLimits(long reserve, long ballast) {
   /** Returns the maximum size of the write-ahead log on a disk of this size. */
   static long logBytes(long configured, long capacity) {
     return Math.max(MB, Math.min(configured, capacity / LOG_SHARE));
+  }
+
+  /**
+   * Returns the size of a memtable on a disk of this size. A flush needs that much space, while the
+   * Raft log still has the same data.
+   */
+  static long memtableBytes(long configured, long capacity) {
+    return Math.min(configured, Math.max(MEMTABLE_MIN, capacity / MEMTABLE_SHARE));
   }
 }

@@ -64,6 +64,16 @@ class SpaceLimitsTest {
   }
 
   @Test
+  void threeMemtablesFitIntoHalfOfTheReserve() {
+    for (long capacity = 128 * MB; capacity < 100 * GB; capacity *= 2) {
+      assertThat(3 * SpaceLimits.memtableBytes(64 * MB, capacity))
+          .isLessThanOrEqualTo(SpaceLimits.defaultReserve(capacity) / 2);
+    }
+    assertThat(SpaceLimits.memtableBytes(64 * MB, 2 * GB)).isEqualTo(64 * MB);
+    assertThat(SpaceLimits.memtableBytes(MB, 0)).isEqualTo(MB);
+  }
+
+  @Test
   void aNegativeReserveIsRefused() {
     assertThatThrownBy(() -> SpaceConfig.defaults().withReserve(OptionalLong.of(-1)))
         .hasMessageContaining("--disk-reserve");
