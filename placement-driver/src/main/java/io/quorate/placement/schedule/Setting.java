@@ -79,7 +79,7 @@ public enum Setting {
       "64",
       1,
       10_000,
-      "Maximum number of snapshots that are scheduled for one store. It sends four and receives four at a time."),
+      "Maximum number of snapshots that are scheduled for one store. It sends four and receives four small ones at a time."),
   MAX_PENDING_PEER_COUNT(
       "max-pending-peer-count",
       Kind.COUNT,
@@ -144,14 +144,14 @@ public enum Setting {
       "54MiB",
       0,
       1L << 40,
-      "Regions larger than this are not merged. The default rises while every store holds every region."),
+      "Two regions that together are larger are not merged. The default rises while every store holds every region."),
   MAX_MERGE_REGION_KEYS(
       "max-merge-region-keys",
       Kind.COUNT,
       "540000",
       0,
       1L << 40,
-      "Regions with more keys than this are not merged."),
+      "Two regions that together have more keys are not merged."),
   PATROL_REGION_INTERVAL(
       "patrol-region-interval",
       Kind.TIME,
