@@ -74,6 +74,10 @@ public final class BalanceRegions implements Scheduler {
     return SchedulingDecision.nothing(description.toString());
   }
 
+  static boolean wouldMove(ClusterView view, ScheduleConfig config, RegionInfo region, Peer peer) {
+    return new Pass(view, config, /* onlyFills= */ false).move(region, peer).isPlanned();
+  }
+
   /** The state of one pass over the stores. */
   private static final class Pass {
     private final SchedulingPlan plan;

@@ -37,7 +37,7 @@ final class SimPlacementLeader {
   private final RegistryHost registry;
   private final OperatorController operators = new OperatorController(CONFIG);
   private final DiskHistory disks = new DiskHistory();
-  private final BalanceDelay balanceDelay = new BalanceDelay();
+  private final BalanceHysteresis hysteresis = new BalanceHysteresis();
   private ClusterImage image;
   private long round;
 
@@ -95,7 +95,7 @@ final class SimPlacementLeader {
         cluster.stores().stream().flatMap(store -> store.stats().stream()).toList());
     List<Operator> planned =
         Planner.plan(view.withSplitThresholds(splits), CONFIG, Planner.rules(List.of()), Set.of());
-    return balanceDelay.onRound(view, CONFIG, Set.of(), planned).stream()
+    return hysteresis.onRound(view, CONFIG, Set.of(), planned).stream()
         .filter(one -> operators.admit(one, one.region(), ids, now).isEmpty())
         .toList();
   }
@@ -129,7 +129,7 @@ final class SimPlacementLeader {
   /** Counts the elements of all collections that the leader's memory reaches. */
   long records() throws IllegalAccessException {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Deque<Object> open = new ArrayDeque<>(List.of(registry, operators, disks, balanceDelay));
+    Deque<Object> open = new ArrayDeque<>(List.of(registry, operators, disks, hysteresis));
     long elements = 0;
     while (!open.isEmpty()) {
       Object next = open.pop();

@@ -15,7 +15,7 @@ import io.quorate.placement.registry.ClusterInfo;
 import io.quorate.placement.registry.PlacementCommandSource;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegistryHost;
-import io.quorate.placement.schedule.BalanceDelay;
+import io.quorate.placement.schedule.BalanceHysteresis;
 import io.quorate.placement.schedule.ClusterView;
 import io.quorate.placement.schedule.DiskHistory;
 import io.quorate.placement.schedule.DroppedRegionChecker;
@@ -83,7 +83,7 @@ public final class ScheduleHost implements PlacementCommandSource {
   @GuardedBy("this")
   private DiskHistory disks = new DiskHistory();
 
-  private volatile BalanceDelay balanceDelay = new BalanceDelay();
+  private volatile BalanceHysteresis hysteresis = new BalanceHysteresis();
 
   private final ReplicaIds ids = new ReplicaIds();
 
@@ -122,7 +122,7 @@ public final class ScheduleHost implements PlacementCommandSource {
     term = newTerm;
     operatorController = new OperatorController(scheduleConfig);
     disks = new DiskHistory();
-    balanceDelay = new BalanceDelay();
+    hysteresis = new BalanceHysteresis();
     ids.forget();
     round = 0;
     planning = false;
@@ -221,7 +221,7 @@ public final class ScheduleHost implements PlacementCommandSource {
 
   private List<Operator> plan(ClusterView view) {
     Set<String> skipped = pausedNow();
-    List<Operator> planned = balanceDelay.onRound(
+    List<Operator> planned = hysteresis.onRound(
         view, scheduleConfig, skipped, Planner.plan(view, scheduleConfig, rules(), skipped));
     if (skipped.contains(MergeChecker.NAME)) {
       return planned;
@@ -234,8 +234,8 @@ public final class ScheduleHost implements PlacementCommandSource {
         .toList();
   }
 
-  BalanceDelay balanceDelay() {
-    return balanceDelay;
+  BalanceHysteresis hysteresis() {
+    return hysteresis;
   }
 
   private synchronized void count() {
@@ -300,8 +300,8 @@ public final class ScheduleHost implements PlacementCommandSource {
   /** Empty if this member is not the leader. */
   Optional<Outlook> outlook() {
     return view().flatMap(view -> {
-      List<Operator> next = balanceDelay.withoutHeld(
-          view, Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow()));
+      List<Operator> next = hysteresis.withoutHeld(
+          view, scheduleConfig, Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow()));
       return backlog(MoveBacklog.waitingBytes(view, scheduleConfig, next))
           .map(moves -> new Outlook(!next.isEmpty(), moves));
     });

@@ -153,7 +153,7 @@ final class SchedulerRequests {
     if (lines.isEmpty()) {
       return Optional.empty();
     }
-    lines.addAll(schedules.balanceDelay().describe());
+    lines.addAll(schedules.hysteresis().describe());
     return Optional.of(lines);
   }
 

@@ -10,24 +10,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three of four stores hold all regions, so the scheduler plans moves whenever it runs. */
-class BalanceDelayTest {
+/** The fourth store lacks its share, so the scheduler plans moves whenever it runs. */
+class BalanceHysteresisTest {
   private static final ScheduleConfig CONFIG = ScheduleConfig.defaults();
   private static final int REGIONS = 8;
   private static final long REGION_BYTES = 100 << 20;
 
-  private final SimPlacementCluster cluster = new SimPlacementCluster();
-  private final BalanceDelay delay = new BalanceDelay();
+  /** With these on the fourth store, the fullest one has three regions more. */
+  private static final int NEARLY_ITS_SHARE = 4;
 
-  @BeforeEach
-  void createRegions() {
+  private final SimPlacementCluster cluster = new SimPlacementCluster();
+  private final BalanceHysteresis hysteresis = new BalanceHysteresis();
+
+  private void createRegions(int onFourthStore) {
     LongStream.rangeClosed(1, 4).forEach(store -> cluster.store(store, Map.of()));
     for (int region = 0; region < REGIONS; region++) {
       long id = region + 1L;
-      List<Peer> peers = LongStream.rangeClosed(1, 3)
+      long without = region < onFourthStore ? 3 - region % 3 : 4;
+      List<Peer> peers = LongStream.rangeClosed(1, 4)
+          .filter(store -> store != without)
           .mapToObj(store -> Peer.voter(store, 10 * id + store))
           .toList();
       cluster.region(id, border(region), border(region + 1), REGION_BYTES, peers, /* led= */ true);
@@ -39,41 +42,44 @@ class BalanceDelayTest {
   }
 
   @Test
-  void moveStartsAtOnceAfterAChange() {
+  void marginalMoveStartsAfterAChange() {
+    createRegions(NEARLY_ITS_SHARE);
     rest(20);
     assertThat(minute()).isNotEmpty();
   }
 
   @Test
-  void moveAtRestStartsWhenItsReasonHasLasted() {
+  void marginalMoveNeverStartsAtRest() {
+    createRegions(NEARLY_ITS_SHARE);
     rest(40);
-    for (int minute = 0; minute < 10; minute++) {
+    assertThat(planned()).isNotEmpty();
+    for (int minute = 0; minute < 100; minute++) {
       assertThat(minute()).isEmpty();
     }
-    assertThat(delay.describe()).singleElement().asString().contains("at rest");
-    assertThat(minute()).isNotEmpty();
+    assertThat(hysteresis.describe()).singleElement().asString().contains("greater difference");
   }
 
   @Test
-  void reasonThatComesAndGoesStartsNoMove() {
+  void clearMoveStartsAtRest() {
+    createRegions(0);
     rest(40);
-    for (int period = 0; period < 100; period++) {
-      assertThat(minute()).isEmpty();
-      assertThat(minute()).isEmpty();
-      rest(3);
-    }
+    assertThat(minute()).isNotEmpty();
   }
 
   @Test
   void newStoreEndsTheRest() {
+    createRegions(NEARLY_ITS_SHARE);
     rest(40);
+    List<Operator> marginal = planned();
     cluster.store(5, Map.of());
-    assertThat(delay.withoutHeld(cluster.view(), planned())).isNotEmpty();
+    assertThat(hysteresis.withoutHeld(cluster.view(), CONFIG, marginal)).isEqualTo(marginal);
     assertThat(minute()).isNotEmpty();
+    assertThat(hysteresis.describe()).isEmpty();
   }
 
   @Test
   void rebootDoesNotEndTheRest() {
+    createRegions(NEARLY_ITS_SHARE);
     rest(40);
     cluster.change(1, StoreDescriptor.State.UP, StoreDescriptor.State.DISCONNECTED);
     rest(5);
@@ -84,6 +90,7 @@ class BalanceDelayTest {
 
   @Test
   void resumedSchedulerEndsTheRest() {
+    createRegions(NEARLY_ITS_SHARE);
     for (int minute = 0; minute < 40; minute++) {
       assertThat(round(Set.of(BalanceRegions.NAME), List.of())).isEmpty();
     }
@@ -91,7 +98,8 @@ class BalanceDelayTest {
   }
 
   @Test
-  void storeThatIsLowOnSpaceDoesNotWait() {
+  void storeThatIsLowOnSpaceIsExempt() {
+    createRegions(NEARLY_ITS_SHARE);
     long capacity = 10 * REGION_BYTES;
     cluster.disk(1, new StoreView.Disk(capacity, capacity / 10, REGIONS * REGION_BYTES));
     rest(40);
@@ -119,6 +127,6 @@ class BalanceDelayTest {
 
   private List<Operator> round(Set<String> paused, List<Operator> planned) {
     cluster.advance(Duration.ofMinutes(1).toNanos());
-    return delay.onRound(cluster.view(), CONFIG, paused, planned);
+    return hysteresis.onRound(cluster.view(), CONFIG, paused, planned);
   }
 }
