@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
@@ -130,8 +131,10 @@ public final class BackupLoop {
         KeyRange part = parts.get(i);
         jobs.add(() -> read(barrier, name, client.pages(part, atRevision)));
       }
-      Progress done = new Progress(() ->
-          client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count));
+      Progress done = new Progress(() -> KeyTotal.of(
+          client,
+          KeyRange.ALL,
+          () -> client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count)));
       List<Manifest.BackupFile> files = new ArrayList<>(BackupJobs.run(
           BackupJobs.parallel(parallel, client.base()),
           jobs,

@@ -1,5 +1,7 @@
 package io.quorate.datamove.backup;
 
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.SortedSet;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.PasswordHashes;
@@ -60,6 +62,9 @@ public final class RestoreLoop {
   /** Size of a file from which its keys get a region of their own before they are written. */
   private static final long OWN_REGION_BYTES = 48L << 20;
 
+  /** Keys that one request counts at the end. Millions would outlast its timeout. */
+  private static final long COUNTED_KEYS = 100_000;
+
   private final QuorateClient cluster;
   private final RegionSpread spread;
   private final BackupSource source;
@@ -71,6 +76,9 @@ public final class RestoreLoop {
   private final AuthTarget target;
   private final AtomicLong keys = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
+
+  /** Restored keys with about {@link #COUNTED_KEYS} between them. */
+  private final SortedSet<Bytes> countBorders = new ConcurrentSkipListSet<>();
 
   /** Whether this run may have changed the data of the target. */
   private boolean writing;
@@ -285,7 +293,7 @@ public final class RestoreLoop {
         BackupJobs.parallel(options.parallel(), client),
         jobs,
         () -> done.report(keys.get(), bytes.get(), listener));
-    long here = retries.join(() -> client.count(KeyRange.ALL));
+    long here = count(client);
     if (here != manifest.keys()) {
       throw new BackupException("the backup has " + manifest.keys() + " keys, the cluster has "
           + here + ": another client writes to it");
@@ -294,13 +302,34 @@ public final class RestoreLoop {
     retries.run(() -> RestoredHistory.close(client, first));
   }
 
+  private long count(QuorateClient client) {
+    List<Bytes> ends = new ArrayList<>(countBorders);
+    ends.add(Bytes.EMPTY);
+    List<Callable<Long>> counts = new ArrayList<>();
+    Bytes start = Bytes.EMPTY;
+    for (Bytes end : ends) {
+      KeyRange part = KeyRange.of(start, end);
+      counts.add(() -> retries.join(() -> client.count(part)));
+      start = end;
+    }
+    return BackupJobs.run(BackupJobs.parallel(options.parallel(), client), counts, () -> {})
+        .stream()
+        .mapToLong(Long::longValue)
+        .sum();
+  }
+
   private Long restore(QuorateClient client, BackupBarrier barrier, Manifest.BackupFile file) {
     AtomicBoolean needsRegion = new AtomicBoolean(file.bytes() >= OWN_REGION_BYTES);
+    AtomicLong sinceBorder = new AtomicLong(COUNTED_KEYS);
     Deque<Sent> inFlight = new ArrayDeque<>();
     Batcher<KeyValue> requests =
         new Batcher<>(BATCH_KEYS, BATCH_BYTES, KeyBatches::bytes, batch -> {
           if (needsRegion.getAndSet(false)) {
             splitAt(batch.get(0).key());
+          }
+          if (sinceBorder.addAndGet(batch.size()) > COUNTED_KEYS) {
+            sinceBorder.set(batch.size());
+            countBorders.add(batch.get(0).key());
           }
           barrier.check();
           while (inFlight.size() == BATCHES_IN_FLIGHT

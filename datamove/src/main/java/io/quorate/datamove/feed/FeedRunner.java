@@ -1,5 +1,6 @@
 package io.quorate.datamove.feed;
 
+import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.api.Internal;
 import io.quorate.client.KvClient;
 import io.quorate.client.changes.ChangeFeedOptions;
@@ -212,7 +213,8 @@ public final class FeedRunner {
           .stored()
           .map(Checkpoint::copyFrom)
           .orElse(Optional.of(range.start()))
-          .map(from -> client.count(KeyRange.of(from, range.end())))
+          .map(from -> KeyRange.of(from, range.end()))
+          .map(rest -> KeyTotal.of(client, rest, () -> client.count(rest)))
           .orElse(CompletableFuture.completedFuture(0L));
       total = total.thenCombine(left, (sum, more) -> sum + copied + more);
     }
