@@ -1,11 +1,10 @@
 package io.quorate.datamove.auth;
 
-import io.quorate.datamove.transfer.CopyRun;
-import java.util.Optional;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.AuthClient;
+import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.CopyChange;
@@ -16,6 +15,7 @@ import io.quorate.proto.etcd.AuthStatusRequest;
 import io.quorate.proto.etcd.AuthUserDeleteRequest;
 import io.quorate.proto.etcd.AuthUserListRequest;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -103,8 +103,7 @@ public final class AuthTarget {
     if (source.users().isEmpty() && source.roles().isEmpty()) {
       return;
     }
-    AuthPlan.calls(source, auth.export().join())
-        .forEach(call -> change(call.toBuilder()));
+    AuthPlan.calls(source, auth.export().join()).forEach(call -> change(call.toBuilder()));
     if (!AuthPlan.calls(source, auth.export().join()).isEmpty()) {
       throw new BackupException(
           "users and roles changed while they were copied, or a placement driver has an older version: upgrade it and run the command again");

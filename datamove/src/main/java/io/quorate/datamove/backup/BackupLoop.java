@@ -1,6 +1,5 @@
 package io.quorate.datamove.backup;
 
-import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
@@ -18,6 +17,7 @@ import io.quorate.concurrent.TokenBucket;
 import io.quorate.datamove.auth.AuthExport;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
@@ -134,7 +134,9 @@ public final class BackupLoop {
       Progress done = new Progress(() -> KeyTotal.of(
           client,
           KeyRange.ALL,
-          () -> client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count)));
+          () -> client
+              .range(KeyRange.ALL, atRevision.withCountOnly())
+              .thenApply(RangeResult::count)));
       List<Manifest.BackupFile> files = new ArrayList<>(BackupJobs.run(
           BackupJobs.parallel(parallel, client.base()),
           jobs,

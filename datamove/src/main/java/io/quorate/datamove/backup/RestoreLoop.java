@@ -1,7 +1,5 @@
 package io.quorate.datamove.backup;
 
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.SortedSet;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.PasswordHashes;
@@ -35,9 +33,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;

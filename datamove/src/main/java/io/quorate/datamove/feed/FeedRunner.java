@@ -1,6 +1,5 @@
 package io.quorate.datamove.feed;
 
-import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.api.Internal;
 import io.quorate.client.KvClient;
 import io.quorate.client.changes.ChangeFeedOptions;
@@ -11,6 +10,7 @@ import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.changes.Outage;
 import io.quorate.client.placement.OracleState;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.KeyRange;

@@ -1,11 +1,11 @@
 package io.quorate.datamove.migrate;
 
-import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.User;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.transfer.CopyRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -33,7 +33,8 @@ public interface ProgressListener {
    * Called every few seconds during a copy.
    *
    * @param keys number of keys that this run has copied
-   * @param total number of all keys, of which more than a million may be estimated; empty while it is unknown
+   * @param total number of all keys, of which more than a million may be estimated; empty while it
+   *     is unknown
    */
   default void onCopied(long keys, OptionalLong total) {}
 

@@ -1,9 +1,9 @@
 package io.quorate.placement.schedule;
 
-import io.quorate.placement.registry.RegionInfo;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.placement.registry.RegionInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

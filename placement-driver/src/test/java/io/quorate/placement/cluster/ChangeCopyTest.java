@@ -1,6 +1,5 @@
 package io.quorate.placement.cluster;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Protocol;
@@ -9,6 +8,7 @@ import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.CopyChange;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.InboundCopy.Phase;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ChangeCopyTest {

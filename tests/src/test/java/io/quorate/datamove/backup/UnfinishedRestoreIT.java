@@ -1,8 +1,5 @@
 package io.quorate.datamove.backup;
 
-import io.quorate.proto.InboundCopy;
-import io.quorate.datamove.transfer.CopyRun;
-import io.quorate.datamove.auth.AuthTarget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,12 +17,15 @@ import io.quorate.client.UnavailableException;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.HealthQuery;
 import io.quorate.datamove.Restore;
+import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.health.Problem;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.InboundCopy;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrpc;

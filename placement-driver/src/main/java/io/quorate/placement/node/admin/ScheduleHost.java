@@ -301,7 +301,9 @@ public final class ScheduleHost implements PlacementCommandSource {
   Optional<Outlook> outlook() {
     return view().flatMap(view -> {
       List<Operator> next = hysteresis.withoutHeld(
-          view, scheduleConfig, Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow()));
+          view,
+          scheduleConfig,
+          Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow()));
       return backlog(MoveBacklog.waitingBytes(view, scheduleConfig, next))
           .map(moves -> new Outlook(!next.isEmpty(), moves));
     });
