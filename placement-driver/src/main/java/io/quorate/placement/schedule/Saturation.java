@@ -8,7 +8,7 @@ import io.quorate.proto.StoreStats;
  * @param disk 0 to 1; NaN if the store does not report it
  * @param processor likewise
  * @param idleProcessors of its machine; NaN if the store does not report them
- * @param processorUse share of its processors, or of its CPU limit, in use; NaN if it does not
+ * @param processorUse share that it uses of the processors that it could have; NaN if it does not
  *     report it
  */
 public record Saturation(

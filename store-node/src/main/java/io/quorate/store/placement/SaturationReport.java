@@ -105,10 +105,17 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
       double used =
           Math.max(quotaUsed, 1 - idle.getAsDouble() / Runtime.getRuntime().availableProcessors());
       processor.add(seconds * (used - WAITS_FROM) / (1 - WAITS_FROM), seconds);
-      // A store that uses half of its quota evenly is never throttled.
-      double ownUse =
-          (double) own.toNanos() / 1e9 / quota.processors().orElse(Double.POSITIVE_INFINITY);
-      processorUse.add(Math.max(seconds * used, ownUse), seconds);
+      double ownUse = shareOfAvailable((double) own.toNanos() / 1e9 / seconds, idle.getAsDouble());
+      processorUse.add(seconds * Math.max(quotaUsed, ownUse), seconds);
     }
+  }
+
+  /**
+   * Returns which share this process uses of the processors that it could have. The work of other
+   * processes lowers what is available, but is no use: a split does not make it more expensive.
+   */
+  private double shareOfAvailable(double own, double idle) {
+    double available = Math.min(own + idle, quota.processors().orElse(Double.POSITIVE_INFINITY));
+    return available > 0 ? own / available : 1;
   }
 }

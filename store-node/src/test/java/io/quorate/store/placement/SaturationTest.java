@@ -72,6 +72,21 @@ class SaturationTest {
   }
 
   @Test
+  void neighboursAreNoUseWhileTheWholeQuotaIsAvailable() throws IOException {
+    SaturationReport report = underQuota(new IdleProcessors());
+    report.measureProcessor(2, OptionalDouble.of(0.5), Duration.ofMillis(20));
+    assertThat(report.processorUse()).as("20 of 100 ms").isEqualTo(201);
+  }
+
+  @Test
+  void neighboursLowerTheAvailableProcessors() {
+    SaturationReport report = new SaturationReport(
+        new SimpleMeterRegistry(), new IdleProcessors(), new ProcessorQuota(root));
+    report.measureProcessor(2, OptionalDouble.of(0.3), Duration.ofMillis(200));
+    assertThat(report.processorUse()).as("0.1 processors, with 0.3 idle").isEqualTo(251);
+  }
+
+  @Test
   void theQuotaOfAnEnclosingGroupSaturatesTheStore() throws IOException {
     SaturationReport report = underQuota(new IdleProcessors());
     write("proc/self/cgroup", "0::/store\n");
