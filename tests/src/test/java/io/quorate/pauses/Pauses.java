@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * whose pauses would slow the load that a race needs.
  *
  * <p>Each phase draws a package, whose sites get a larger share. It also draws a busy thread that
- * becomes slow: it sleeps most of the time, so that work piles up behind it.
+ * becomes slow: it sleeps most of the time, in short or in long pauses, so that work piles up
+ * behind it. In half of the phases the other threads pause only at rare sites, so that this work
+ * arrives.
  *
  * <p>Thread-safe. The counters of sites are racy on purpose: synchronization would hide races.
  */
@@ -26,8 +28,10 @@ public final class Pauses {
   private static final int PERIODS_PER_PHASE = 4;
   private static final int MAX_SITES = 200_000;
 
-  /** Longest pause at a rare site. Other sites pause for a third of it. */
+  /** Longest pause at a rare site. */
   private static final int MAX_PAUSE_MILLIS = Integer.getInteger("pauses.millis", 120);
+
+  private static final int MAX_HOT_MILLIS = 1 + MAX_PAUSE_MILLIS / 3;
 
   /** Shares of the sites that are armed: of the hot ones, the rare ones, and those in focus. */
   private static final double HOT_SHARE = 0.003;
@@ -88,6 +92,9 @@ public final class Pauses {
 
   private static @Nullable Thread slow;
 
+  /** Longest pause of the slow thread at a hot site, in this phase. */
+  private static int slowMillis = 1;
+
   private Pauses() {}
 
   static synchronized int register(String className, String place) {
@@ -119,14 +126,14 @@ public final class Pauses {
     if (site.slows && Thread.currentThread() == slow) {
       // Otherwise a loop would use up the credit before the thread reaches the sites behind it.
       if (ThreadLocalRandom.current().nextDouble() < 10 * site.chance) {
-        pause(site, SLOW_ASLEEP);
+        pause(site, SLOW_ASLEEP, slowMillis);
       }
     } else if (site.left > 0 && ThreadLocalRandom.current().nextDouble() < site.chance) {
-      pause(site, ASLEEP);
+      pause(site, ASLEEP, MAX_HOT_MILLIS);
     }
   }
 
-  private static void pause(Site site, double asleep) {
+  private static void pause(Site site, double asleep, int hotMillis) {
     boolean rare = site.isRare();
     Credit credit = credits.get();
     long now = System.nanoTime();
@@ -135,8 +142,7 @@ public final class Pauses {
     if (credit.millis < (rare ? -400 : 0)) {
       return;
     }
-    int millis =
-        1 + ThreadLocalRandom.current().nextInt(rare ? MAX_PAUSE_MILLIS : 1 + MAX_PAUSE_MILLIS / 3);
+    int millis = 1 + ThreadLocalRandom.current().nextInt(rare ? MAX_PAUSE_MILLIS : hotMillis);
     credit.millis -= millis;
     site.left--;
     site.pauses++;
@@ -166,6 +172,7 @@ public final class Pauses {
     private final SplittableRandom random = new SplittableRandom(SEED);
     private long period;
     private String focus = "";
+    private boolean othersPause;
 
     @Override
     public void run() {
@@ -179,7 +186,8 @@ public final class Pauses {
         site.chance = Math.min(0.8, 2 / site.rate);
         double draw = on && site.selected ? random.nextDouble() : 1;
         double share = site.isRare() ? RARE_SHARE : HOT_SHARE;
-        site.left = draw < (site.packageName.equals(focus) ? FOCUS_SHARE : share) ? 3 : 0;
+        boolean armed = draw < (site.packageName.equals(focus) ? FOCUS_SHARE : share);
+        site.left = armed && (othersPause || site.isRare()) ? 3 : 0;
         site.slows = draw < FOCUS_SHARE;
       }
     }
@@ -195,6 +203,8 @@ public final class Pauses {
             .mapToObj(used::get)
             .max(Comparator.comparingDouble(one -> one.rate))
             .orElseThrow();
+        othersPause = random.nextBoolean();
+        slowMillis = 1 + (MAX_HOT_MILLIS >> random.nextInt(6));
         slow = null;
         drawn = site;
         log("phase of package=" + focus + " and the next thread at site=" + site.name);

@@ -26,14 +26,11 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 /**
- * A course for late threads: regions split, merge and move without a pause, while clients work and
- * watches join all the time. A race needs both of its sides often, and {@link Scenario} has only a
- * few changes per seed. The checks are the same. Used once.
+ * A course for late threads: a steady {@link Load}, which watches join all the time. A race needs
+ * both of its sides often, and {@link Scenario} has only a few changes and clients per seed. The
+ * checks are the same. Used once.
  */
 final class ChurnScenario {
-  private static final int CLIENTS = 8;
-  private static final int OPERATORS = 2;
-
   private static final Set<Feature> DRAWN = Set.of(
       Feature.ETCD_API,
       Feature.COUNTERS,
@@ -52,8 +49,28 @@ final class ChurnScenario {
    */
   private record Watchers(int open, int everyMillis, int maxBehind) {}
 
-  private static final List<Watchers> WATCHERS =
-      List.of(new Watchers(24, 30, 1_000), new Watchers(16, 300, 1));
+  /** What runs at the same time. Both together would leave each too little CPU. */
+  enum Load {
+    /** Regions change all the time, and watches read their past. */
+    CHANGES(8, 0, 2, List.of(new Watchers(24, 30, 1_000), new Watchers(16, 300, 1))),
+
+    /** Many small writes, which are applied in batches and followed by live watches. */
+    WRITES(2, 24, 0, List.of(new Watchers(16, 300, 1)));
+
+    private final int clients;
+    private final int writers;
+    private final int operators;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+    private final List<Watchers> watchers;
+
+    Load(int clients, int writers, int operators, List<Watchers> watchers) {
+      this.clients = clients;
+      this.writers = writers;
+      this.operators = operators;
+      this.watchers = watchers;
+    }
+  }
 
   private final Run run;
   private final ChangeLog log;
@@ -66,7 +83,7 @@ final class ChurnScenario {
     this.workload = new Workload(run, log::revision);
   }
 
-  static void run(long seed, Path directory, Coverage coverage, Duration duration) {
+  static void run(long seed, Path directory, Coverage coverage, Load load, Duration duration) {
     Random random = new Random(new SplittableRandom(seed).nextLong());
     Set<Feature> features = EnumSet.of(Feature.TRANSACTIONS);
     Feature.draw(seed, random).stream().filter(DRAWN::contains).forEach(features::add);
@@ -84,7 +101,7 @@ final class ChurnScenario {
       history.acknowledged(first);
       Run run = new Run(features, cluster, history, coverage, directory, first);
       try (ChangeLog log = new ChangeLog(cluster.client(), WatchOptions.DEFAULT.from(first + 1))) {
-        long last = new ChurnScenario(run, log).play(random, duration);
+        long last = new ChurnScenario(run, log).play(random, load, duration);
         new HistoryCheck(history, List.of(), log.upTo(last), coverage).run();
       }
     }
@@ -99,20 +116,26 @@ final class ChurnScenario {
   }
 
   /** Returns a revision after all changes. */
-  private long play(Random random, Duration duration) {
+  private long play(Random random, Load load, Duration duration) {
     List<CompletableFuture<Void>> threads = new ArrayList<>();
     random
-        .longs(CLIENTS)
+        .longs(load.clients)
         .forEach(
             seed -> threads.add(start(() -> workload.client(new Random(seed), () -> running))));
     random
-        .longs(OPERATORS)
+        .longs(load.writers)
+        .forEach(
+            seed -> threads.add(start(() -> workload.writer(new Random(seed), () -> running))));
+    random
+        .longs(load.operators)
         .forEach(seed -> threads.add(start(() -> changeRegions(new Random(seed)))));
-    for (Watchers kind : WATCHERS) {
+    for (Watchers kind : load.watchers) {
       long seed = random.nextLong();
       threads.add(start(() -> watch(kind, new Random(seed))));
     }
     long end = System.nanoTime() + duration.toNanos();
+    Set<Coverage.Path> needed =
+        load.operators == 0 ? Set.of() : Set.of(Coverage.Path.SPLIT, Coverage.Path.MERGE);
     Pauses.setEnabled(true);
     try {
       Run.eventually("a split and a merge")
@@ -120,8 +143,7 @@ final class ChurnScenario {
           .until(() -> threads.stream().anyMatch(CompletableFuture::isDone)
               || log.hasEnded()
               || (System.nanoTime() - end > 0
-                  && Collections.disjoint(
-                      run.coverage().missing(), Set.of(Coverage.Path.SPLIT, Coverage.Path.MERGE))));
+                  && Collections.disjoint(run.coverage().missing(), needed)));
     } finally {
       Pauses.setEnabled(false);
       running = false;

@@ -15,6 +15,10 @@ class LateThreadsIT {
 
   @Seeds(1)
   void everyViewEqualsTheModelWhileRegionsChange(long seed) throws Exception {
-    PausedRun.churn(seed, directory, Duration.ofSeconds(Long.getLong("pauses.seconds", 15)));
+    PausedRun.churn(
+        seed,
+        directory,
+        ChurnScenario.Load.CHANGES,
+        Duration.ofSeconds(Long.getLong("pauses.seconds", 15)));
   }
 }

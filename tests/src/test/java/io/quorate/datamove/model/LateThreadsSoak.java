@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs new seeds of both courses of the model test with paused threads, for
+ * Runs new seeds of all courses of the model test with paused threads, for
  * {@code -Dpauses.minutes}. Runs only if it is selected by name.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -25,8 +25,13 @@ class LateThreadsSoak {
         System.nanoTime() - end < 0;
         seed++) {
       Path files = directory.resolve(Long.toString(seed));
-      PausedRun.churn(
-          seed, files.resolve("churn"), Duration.ofSeconds(Long.getLong("pauses.seconds", 90)));
+      for (ChurnScenario.Load load : ChurnScenario.Load.values()) {
+        PausedRun.churn(
+            seed,
+            files.resolve(load.name()),
+            load,
+            Duration.ofSeconds(Long.getLong("pauses.seconds", 90)));
+      }
       PausedRun.wholeModel(seed, files.resolve("whole"));
       Directories.delete(files);
     }

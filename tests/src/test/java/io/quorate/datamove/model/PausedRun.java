@@ -22,16 +22,18 @@ final class PausedRun {
   private PausedRun() {}
 
   /** Runs a {@link ChurnScenario}. */
-  static void churn(long seed, Path directory, Duration duration) throws Exception {
-    run(seed, directory, duration);
+  static void churn(long seed, Path directory, ChurnScenario.Load load, Duration duration)
+      throws Exception {
+    run(seed, directory, duration, List.of(load.name(), duration.toString()));
   }
 
   /** Runs a {@link Scenario}. */
   static void wholeModel(long seed, Path directory) throws Exception {
-    run(seed, directory, Duration.ZERO);
+    run(seed, directory, Duration.ZERO, List.of());
   }
 
-  private static void run(long seed, Path directory, Duration churn) throws Exception {
+  private static void run(long seed, Path directory, Duration churn, List<String> arguments)
+      throws Exception {
     Path agent = Files.createDirectories(directory).resolve("pauses.jar");
     AgentJar.write(agent);
     List<String> command = new ArrayList<>(List.of(
@@ -47,8 +49,8 @@ final class PausedRun {
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.startsWith("pauses."))
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-    command.addAll(List.of(
-        PausedRun.class.getName(), Long.toString(seed), directory.toString(), churn.toString()));
+    command.addAll(List.of(PausedRun.class.getName(), Long.toString(seed), directory.toString()));
+    command.addAll(arguments);
     Path log = directory.resolve("log");
     Path result = directory.resolve("result");
     ProcessBuilder builder =
@@ -69,21 +71,25 @@ final class PausedRun {
     System.out.println("seed " + seed + " passed: " + outcome);
   }
 
-  /** The arguments are the seed, the directory, and the duration of the churn; zero for none. */
+  /** The arguments are the seed and the directory; for a churn also its load and its duration. */
   public static void main(String[] arguments) throws Exception {
     long seed = Long.parseLong(arguments[0]);
     Path directory = Path.of(arguments[1]);
-    Duration churn = Duration.parse(arguments[2]);
     Coverage coverage = new Coverage();
     Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
     Awaitility.doNotCatchUncaughtExceptionsByDefault();
     Thread.setDefaultUncaughtExceptionHandler((thread, e) -> uncaught.add(e));
     int code = 1;
     try {
-      if (churn.isZero()) {
+      if (arguments.length == 2) {
         Scenario.run(seed, directory, coverage);
       } else {
-        ChurnScenario.run(seed, directory, coverage, churn);
+        ChurnScenario.run(
+            seed,
+            directory,
+            coverage,
+            ChurnScenario.Load.valueOf(arguments[2]),
+            Duration.parse(arguments[3]));
       }
       if (!uncaught.isEmpty()) {
         throw new AssertionError("a thread has ended by " + uncaught.peek(), uncaught.peek());
@@ -92,7 +98,7 @@ final class PausedRun {
       Files.writeString(
           directory.resolve("result"), "pauses at " + Pauses.pausedSites() + " sites, " + coverage);
       code = 0;
-    } catch (RuntimeException | AssertionError e) {
+    } catch (RuntimeException | Error e) {
       e.printStackTrace(System.out);
       String reason = e.toString();
       Files.writeString(

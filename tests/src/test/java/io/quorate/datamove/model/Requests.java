@@ -103,6 +103,16 @@ final class Requests {
     return Request.of(has(Feature.COUNTERS, 8) ? add() : step(random.nextInt(KEYS), 1));
   }
 
+  /** Returns a put, or sometimes a transaction that also puts a key in the first region. */
+  Request smallWrite() {
+    Put put = new Put(anyKey(), value(), 0, 0);
+    if (!has(Feature.TRANSACTIONS, 6)) {
+      return Request.of(put);
+    }
+    Put other = new Put(Bytes.utf8("b/" + random.nextInt(KEYS)), value(), 0, 0);
+    return new Request(Optional.empty(), List.of(other, put), List.of());
+  }
+
   /** Returns steps on ascending parts of the keys, so that they do not overlap. */
   private List<Step> branch() {
     List<Step> steps = new ArrayList<>();

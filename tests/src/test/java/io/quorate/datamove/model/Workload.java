@@ -88,6 +88,15 @@ final class Workload {
     }
   }
 
+  /** Sends small writes until the condition ends. They read nothing, so few of them wait. */
+  void writer(Random random, BooleanSupplier running) {
+    Requests requests = new Requests(random, run.features(), () -> 0);
+    while (running.getAsBoolean()) {
+      Request request = requests.smallWrite();
+      send(driver(random, request), request, TIMEOUT);
+    }
+  }
+
   /** Runs a task while no client acts. */
   void pause(Background.Task task) throws Exception {
     acting.writeLock().lock();
