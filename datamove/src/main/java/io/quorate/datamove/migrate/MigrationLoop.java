@@ -11,6 +11,7 @@ import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.Session;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.placement.BarrierKeeper;
+import io.quorate.client.placement.PlacementException;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
@@ -24,6 +25,7 @@ import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.InboundCopy.Phase;
+import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -141,6 +143,10 @@ public final class MigrationLoop {
       if (!settings.withoutAuth()) {
         auth.todo().ifPresent(progress);
       }
+      // The lock is a write, after which the retention compacts. So the barrier comes first.
+      if (!InboundCopies.isClosed(CopyRun.stateOf(client)) && !hasKeys(client)) {
+        holdWholeHistory().leave();
+      }
     }
     while (true) {
       try {
@@ -171,7 +177,7 @@ public final class MigrationLoop {
       }
       awaitFeatureLevel();
       MigrationState state = state(client);
-      BarrierKeeper barrier = holdHistory();
+      BarrierKeeper barrier = holdWholeHistory();
       @Nullable Opened opened = null;
       try {
         opened = migrate(client, lock, state);
@@ -209,6 +215,20 @@ public final class MigrationLoop {
       } catch (RuntimeException e) {
         throw run.isSuperseded() ? new LockLostException() : e;
       }
+    }
+  }
+
+  private BarrierKeeper holdWholeHistory() {
+    try {
+      return holdHistory();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof PlacementException refused
+          && refused.code() == PlacementError.Code.COMPACTED) {
+        throw new BackupException(
+            "the cluster has compacted its history, and cannot take the revisions of etcd:"
+                + " start another new cluster, and run migrate before its forwarding gateways");
+      }
+      throw e;
     }
   }
 
@@ -270,7 +290,14 @@ public final class MigrationLoop {
       revisionAtLeast(Math.max(state.followed(), state.copiedAt()));
       return state;
     }
-    boolean used = client
+    if (hasKeys(client)) {
+      throw new BackupException("the cluster already has keys: migrate into a new cluster");
+    }
+    return MigrationState.start(etcd, source.revision());
+  }
+
+  private static boolean hasKeys(QuorateClient client) {
+    return client
         .range(
             KeyRange.ALL,
             RangeOptions.DEFAULT.withLimit(OWN_KEYS).withKeysOnly().withoutCount())
@@ -278,10 +305,6 @@ public final class MigrationLoop {
         .kvs()
         .stream()
         .anyMatch(kv -> !kv.key().startsWith(MigrationKeys.PREFIX));
-    if (used) {
-      throw new BackupException("the cluster already has keys: migrate into a new cluster");
-    }
-    return MigrationState.start(etcd, source.revision());
   }
 
   /** Returns the revision of the source, which must not have gone back behind a copied one. */

@@ -12,6 +12,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.client.BlockingClient;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.CopiedChange;
 import io.quorate.client.CopyClients;
@@ -20,8 +21,11 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.lease.LeaseStatus;
+import io.quorate.client.lease.Session;
 import io.quorate.client.migration.EtcdChannel;
 import io.quorate.client.migration.MigrationKeys;
+import io.quorate.client.recipe.FairLock;
+import io.quorate.client.recipe.Held;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.datamove.TestCluster;
@@ -284,6 +288,43 @@ class MigrationIT {
       await()
           .atMost(TIMEOUT)
           .until(() -> cluster.client().count(MigrationKeys.gateways()).join() == 2);
+    }
+  }
+
+  @Test
+  void compactionWhileTheMigrationWaitsForItsLockDoesNoHarm() throws Exception {
+    try (EtcdProcess etcd = startEtcd();
+        EtcdClient client = client(etcd);
+        EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();
+        Session session = cluster.client().leases().session(TTL_SECONDS).join()) {
+      QuorateClient target = cluster.client();
+      var unused = KVGrpc.newBlockingStub(etcd.channel())
+          .put(PutRequest.newBuilder().setKey(key(1)).build());
+      Held lock =
+          new FairLock(target, MigrationKeys.LOCK).acquire(session, TIMEOUT).orElseThrow();
+      Future<MigrationLoop.Opened> migration = threads.submit(loop(target, client, true)::run);
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> target.count(MigrationKeys.ALL).join() > 1);
+
+      target.blocking().compact(target.blocking().snapshot().revision());
+      lock.close();
+
+      migration.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(target.get(Bytes.of(key(1))).join()).map(KeyValue::modRevision).hasValue(2L);
+    }
+  }
+
+  @Test
+  void compactedClusterIsRefusedWithAdvice() throws Exception {
+    try (EtcdProcess etcd = startEtcd();
+        EtcdClient client = client(etcd);
+        EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start()) {
+      BlockingClient target = cluster.client().blocking();
+      target.compact(target.put(MigrationKeys.gateway("early"), Bytes.utf8("0")).revision());
+
+      assertThatThrownBy(loop(cluster.client(), client, true)::run)
+          .hasMessageContaining("run migrate before its forwarding gateways");
     }
   }
 
