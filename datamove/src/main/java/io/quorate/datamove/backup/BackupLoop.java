@@ -132,11 +132,12 @@ public final class BackupLoop {
         jobs.add(() -> read(barrier, name, client.pages(part, atRevision)));
       }
       Progress done = new Progress(() -> KeyTotal.of(
-          client,
-          KeyRange.ALL,
-          () -> client
-              .range(KeyRange.ALL, atRevision.withCountOnly())
-              .thenApply(RangeResult::count)));
+              client,
+              KeyRange.ALL,
+              () -> client
+                  .range(KeyRange.ALL, atRevision.withCountOnly())
+                  .thenApply(RangeResult::count))
+          .thenApply(total -> total.orElse(0)));
       List<Manifest.BackupFile> files = new ArrayList<>(BackupJobs.run(
           BackupJobs.parallel(parallel, client.base()),
           jobs,

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionService;
@@ -202,22 +203,22 @@ public final class FeedRunner {
     return new FeedStatus(stored(), newest, stalled, copyText);
   }
 
-  /** Counts the keys that this process has copied or has yet to copy. */
+  /** Counts the keys that this process has copied or has yet to copy; 0 if that is unknown. */
   private CompletableFuture<Long> countKeys() {
-    CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
+    CompletableFuture<OptionalLong> total = CompletableFuture.completedFuture(OptionalLong.of(0));
     for (int i = 0; i < loops.size(); i++) {
       KeyRange range = ranges.get(i);
-      long copied = loops.get(i).copiedKeys();
-      CompletableFuture<Long> left = loops
+      OptionalLong copied = OptionalLong.of(loops.get(i).copiedKeys());
+      CompletableFuture<OptionalLong> left = loops
           .get(i)
           .stored()
           .map(Checkpoint::copyFrom)
           .orElse(Optional.of(range.start()))
           .map(from -> KeyRange.of(from, range.end()))
           .map(rest -> KeyTotal.of(client, rest, () -> client.count(rest)))
-          .orElse(CompletableFuture.completedFuture(0L));
-      total = total.thenCombine(left, (sum, more) -> sum + copied + more);
+          .orElse(CompletableFuture.completedFuture(OptionalLong.of(0)));
+      total = total.thenCombine(left, (sum, more) -> KeyTotal.sum(sum, KeyTotal.sum(copied, more)));
     }
-    return total;
+    return total.thenApply(keys -> keys.orElse(0));
   }
 }

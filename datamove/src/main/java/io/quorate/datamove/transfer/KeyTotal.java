@@ -6,6 +6,7 @@ import io.quorate.client.placement.Located;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -32,19 +33,23 @@ public final class KeyTotal {
       return new Estimate(inside + (range.contains(region) ? keys : 0), touched + keys);
     }
 
-    CompletableFuture<Long> orCount(Supplier<CompletableFuture<Long>> count) {
-      return touched > COUNTED_MAX ? CompletableFuture.completedFuture(inside) : count.get();
+    CompletableFuture<OptionalLong> orCount(Supplier<CompletableFuture<Long>> count) {
+      if (touched <= COUNTED_MAX) {
+        return count.get().thenApply(OptionalLong::of);
+      }
+      return CompletableFuture.completedFuture(
+          inside == 0 ? OptionalLong.empty() : OptionalLong.of(inside));
     }
   }
 
   private KeyTotal() {}
 
   /**
-   * Returns the number of the client's keys in a range; 0 if it is unknown.
+   * Returns the number of the client's keys in a range; empty if it is unknown.
    *
    * @param count counts them exactly
    */
-  public static CompletableFuture<Long> of(
+  public static CompletableFuture<OptionalLong> of(
       KvClient client, KeyRange range, Supplier<CompletableFuture<Long>> count) {
     Bytes prefix = client.prefix();
     KeyRange stored = KeyRange.of(
@@ -52,6 +57,13 @@ public final class KeyTotal {
         range.end().isEmpty() ? KeyRange.prefix(prefix).end() : prefix.concat(range.end()));
     return estimate(client, stored, stored, Estimate.NONE)
         .thenCompose(estimate -> estimate.orCount(count));
+  }
+
+  /** Returns the keys of two ranges; empty if those of either are unknown. */
+  public static OptionalLong sum(OptionalLong first, OptionalLong second) {
+    return first.isPresent() && second.isPresent()
+        ? OptionalLong.of(first.getAsLong() + second.getAsLong())
+        : OptionalLong.empty();
   }
 
   private static CompletableFuture<Estimate> estimate(
