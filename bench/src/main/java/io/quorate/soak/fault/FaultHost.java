@@ -1,5 +1,6 @@
 package io.quorate.soak.fault;
 
+import io.quorate.soak.time.Waits;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementClientConfig;
@@ -27,12 +28,24 @@ public final class FaultHost implements AutoCloseable {
 
   private final Processes processes;
   private final Random random;
+  private final Duration leaderMax;
   private final ChannelFactory channels =
       new ChannelFactory(TransportConfig.defaults(), "faults-io");
   private final PlacementClient placement;
 
-  /** Connects to the cluster. Injects no fault yet. */
+  /** Same as the other constructor, with 10 s for a leader. */
   public FaultHost(Processes processes, long seed) {
+    this(processes, seed, LEADER_MAX);
+  }
+
+  /**
+   * Connects to the cluster. Injects no fault yet.
+   *
+   * @param leaderMax how long a fault waits for the leader that it strikes, since the cluster may
+   *     still recover from the last one
+   */
+  public FaultHost(Processes processes, long seed, Duration leaderMax) {
+    this.leaderMax = leaderMax;
     this.processes = processes;
     this.random = new Random(seed);
     this.placement = PlacementClient.connect(
@@ -77,7 +90,7 @@ public final class FaultHost implements AutoCloseable {
    * leader.
    */
   public void killLeaderOf(Bytes key) {
-    RegionListing listing = placement.lookup(KeyRange.single(key), 1).join();
+    RegionListing listing = Waits.retry(() -> placement.lookup(KeyRange.single(key), 1).join(), leaderMax);
     listing.regions().stream()
         .map(Located::leader)
         .flatMap(Optional::stream)
@@ -154,17 +167,17 @@ public final class FaultHost implements AutoCloseable {
         processes.storeAt(leading.get(random.nextInt(leading.size())).clientAddress()));
   }
 
-  /** Returns the member id of the PD leader. Waits up to 10 seconds for a leader. */
+  /** Returns the member id of the PD leader. Waits for one. */
   public long pdLeader() {
     return awaitLeader(
         () -> Optional.of(placement.members().join().getLeaderId()).filter(id -> id != 0),
         "there is no PD leader");
   }
 
-  private static <T> T awaitLeader(Supplier<Optional<T>> find, String failure) {
-    long deadline = System.nanoTime() + LEADER_MAX.toNanos();
+  private <T> T awaitLeader(Supplier<Optional<T>> find, String failure) {
+    long deadline = System.nanoTime() + leaderMax.toNanos();
     while (true) {
-      Optional<T> leader = find.get();
+      Optional<T> leader = Waits.retry(find, Duration.ofNanos(deadline - System.nanoTime()));
       if (leader.isPresent()) {
         return leader.get();
       }

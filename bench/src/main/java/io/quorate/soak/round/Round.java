@@ -26,7 +26,7 @@ public final class Round implements AutoCloseable {
   /**
    * Starts the changes of regions and the checks of the map.
    *
-   * @param holeMax maximum time that a range may have no region in the map
+   * @param holeMax maximum time that a range may have no region in the map, and that a fault waits for a leader
    * @param findings receives the counters and violations when the round is closed
    */
   public Round(
@@ -37,7 +37,7 @@ public final class Round implements AutoCloseable {
       Duration holeMax,
       Findings findings) {
     this.findings = findings;
-    this.host = new FaultHost(processes, seed);
+    this.host = new FaultHost(processes, seed, holeMax);
     this.map = new MapLoop(processes.pdAddresses(), holeMax);
     this.changes = new ChangeLoop(processes.pdAddresses(), quota, map, draw, disturbances, seed);
   }
