@@ -1,6 +1,5 @@
 package io.quorate.soak.fault;
 
-import io.quorate.soak.time.Waits;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementClientConfig;
@@ -13,6 +12,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.soak.network.FaultyNetwork;
 import io.quorate.soak.network.LinkFault;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +90,8 @@ public final class FaultHost implements AutoCloseable {
    * leader.
    */
   public void killLeaderOf(Bytes key) {
-    RegionListing listing = Waits.retry(() -> placement.lookup(KeyRange.single(key), 1).join(), leaderMax);
+    RegionListing listing =
+        Waits.retry(() -> placement.lookup(KeyRange.single(key), 1).join(), leaderMax);
     listing.regions().stream()
         .map(Located::leader)
         .flatMap(Optional::stream)

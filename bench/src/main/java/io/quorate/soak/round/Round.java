@@ -26,7 +26,8 @@ public final class Round implements AutoCloseable {
   /**
    * Starts the changes of regions and the checks of the map.
    *
-   * @param holeMax maximum time that a range may have no region in the map, and that a fault waits for a leader
+   * @param recoveryMax maximum time that a range may have no region in the map, and that a fault
+   *     waits for a leader
    * @param findings receives the counters and violations when the round is closed
    */
   public Round(
@@ -34,11 +35,11 @@ public final class Round implements AutoCloseable {
       long seed,
       ChangeLoop.Quota quota,
       RegionChangeGenerator draw,
-      Duration holeMax,
+      Duration recoveryMax,
       Findings findings) {
     this.findings = findings;
-    this.host = new FaultHost(processes, seed, holeMax);
-    this.map = new MapLoop(processes.pdAddresses(), holeMax);
+    this.host = new FaultHost(processes, seed, recoveryMax);
+    this.map = new MapLoop(processes.pdAddresses(), recoveryMax);
     this.changes = new ChangeLoop(processes.pdAddresses(), quota, map, draw, disturbances, seed);
   }
 
