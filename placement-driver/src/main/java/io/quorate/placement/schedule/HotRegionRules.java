@@ -245,6 +245,10 @@ final class HotRegionRules {
       return SchedulingDecision.nothing(
           () -> "store " + id(from) + " is saturated, but running operators may relieve it");
     }
+    if (!relievesDisk && region.load().recentBytes().size() < SATURATED_SAMPLES) {
+      return SchedulingDecision.nothing(
+          () -> "store " + id(from) + " is saturated, but the region's last move may relieve it");
+    }
     if (!relievesDisk && lacksProcessorsForSplit(region, from)) {
       return SchedulingDecision.nothing(
           () -> "store " + id(from)
@@ -286,7 +290,7 @@ final class HotRegionRules {
         .mapToDouble(this::processorUse)
         .summaryStatistics();
     DoubleSummaryStatistics others = futureTargets(
-            region, peer, from, to -> relievesProcessor(from, to))
+            region, peer, from, to -> relievesProcessor(from, to) && takesHalf(region, from, to))
         .mapToDouble(this::processorUse)
         .summaryStatistics();
     double cost = others.getCount() >= holders.getCount()
@@ -294,6 +298,16 @@ final class HotRegionRules {
         : costOnSameStores(region, from);
     double work = holders.getSum() * cost + others.getSum();
     return work >= (double) (holders.getCount() + others.getCount()) * processorUse(from);
+  }
+
+  /**
+   * Returns whether half of the region's load could move between the stores. A store with about the
+   * same load gets none, even while a compaction makes the other one look busier.
+   */
+  private boolean takesHalf(RegionInfo region, int from, int to) {
+    return isMostlyRead(region)
+        ? region.load().mean().bytes() / 2 < leads(from) - leads(to)
+        : region.load().mean().written() / 2 < writes(from) - writes(to);
   }
 
   /** Spreading the leaders costs most. With two equal ones, a store's batches are small already. */
