@@ -64,8 +64,8 @@ public final class SplitLoop implements AutoCloseable {
   private static final String NAMESPACE = "new namespace";
 
   /**
-   * Maximum number of split commands that wait for the thread. Further ones are dropped, and PD
-   * repeats them.
+   * Maximum number of splits, and of moves, that wait for the thread. Further commands are dropped,
+   * and PD repeats them.
    */
   private static final int MAX_ORDERED = 256;
 
@@ -79,8 +79,8 @@ public final class SplitLoop implements AutoCloseable {
    */
   private final Set<RegionId> ordered = ConcurrentHashMap.newKeySet();
 
-  /** The regions that the running check is about to split, with their epochs. */
-  private final Map<RegionId, RegionEpoch> due = new ConcurrentHashMap<>();
+  /** Regions whose move waits for a check of the sizes. */
+  private final Set<RegionId> moving = ConcurrentHashMap.newKeySet();
 
   private final BusyRegions busyRegions;
 
@@ -154,17 +154,12 @@ public final class SplitLoop implements AutoCloseable {
         region.counters().ifPresent(size -> sizes.put(now, size));
       }
     }
-    try {
-      lowest.due(sizes, regionsPerStore).forEach(now -> due.put(now.id(), now.epoch()));
-      for (RegionHost region : regions) {
-        RegionDescriptor now = region.descriptor();
-        if (now.epoch().equals(due.get(now.id()))) {
-          splitBySize(region, now.epoch(), limits);
-          due.remove(now.id());
-        }
+    List<RegionDescriptor> due = lowest.due(sizes, regionsPerStore);
+    for (RegionHost region : regions) {
+      RegionDescriptor now = region.descriptor();
+      if (due.contains(now)) {
+        splitBySize(region, now.epoch(), limits);
       }
-    } finally {
-      due.clear();
     }
   }
 
@@ -180,12 +175,27 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   /**
-   * Returns whether the region is about to be split, and has no failed replica whose repair would
-   * be more urgent. Thread-safe.
+   * Begins a move of the region, unless the region splits first. A joining store lowers the limits
+   * and receives its first move at once, so a large region waits for a new check. The repair of a
+   * failed replica does not. Thread-safe.
    */
-  public boolean goesBeforeMove(RegionHost region) {
-    RegionDescriptor now = region.descriptor();
-    return now.epoch().equals(due.get(now.id())) && region.health().down().isEmpty();
+  public void splitOrMove(RegionHost region, Runnable move) {
+    RegionDescriptor before = region.descriptor();
+    if (!isTooLarge(region, config.limits()) || !region.health().down().isEmpty()) {
+      move.run();
+    } else if (moving.size() < MAX_ORDERED && moving.add(before.id())) {
+      thread.execute(() -> {
+        try {
+          checkSizes();
+        } finally {
+          moving.remove(before.id());
+          // Otherwise PD repeats its command as soon as the split is reported.
+          if (region.descriptor().epoch().equals(before.epoch())) {
+            move.run();
+          }
+        }
+      });
+    }
   }
 
   private static boolean isTooLarge(RegionHost region, SplitLimits limits) {

@@ -7,6 +7,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
@@ -167,20 +168,24 @@ public final class PlacementCommandLoop implements AutoCloseable {
           .forEach(peer -> together.add(change(MembershipChange.Kind.REMOVE, peer)));
     }
     engine.region(new RegionId(order.getRegionId())).ifPresent(region -> {
-      if (kind == MembershipChange.Kind.ADD_LEARNER && splits.goesBeforeMove(region)) {
-        // PD repeats the command as soon as the split is reported.
-        return;
+      Runnable change = () -> change(region, Wire.epoch(order.getEpoch()), together);
+      if (kind == MembershipChange.Kind.ADD_LEARNER) {
+        splits.splitOrMove(region, change);
+      } else {
+        change.run();
       }
-      Futures.onComplete(
-          region.change(Wire.epoch(order.getEpoch()), together), (changed, failure) -> {
-            if (failure != null) {
-              LOG.info(
-                  "membership change failed: region={} changes={} cause={}",
-                  order.getRegionId(),
-                  together,
-                  failure.getMessage());
-            }
-          });
+    });
+  }
+
+  private static void change(RegionHost region, RegionEpoch epoch, List<MembershipChange> changes) {
+    Futures.onComplete(region.change(epoch, changes), (changed, failure) -> {
+      if (failure != null) {
+        LOG.info(
+            "membership change failed: region={} changes={} cause={}",
+            region.descriptor().id(),
+            changes,
+            failure.getMessage());
+      }
     });
   }
 
