@@ -401,7 +401,8 @@ class RecipeRacesIT {
     counters.update("n", old -> 100L).cancel(false);
     running.cancel(false);
     first.respond();
-    assertThat(within(counters.update("n", old -> old.orElseThrow() + 1))).isEqualTo(2);
+    CompletableFuture<?> last = counters.update("n", old -> old.orElseThrow() + 1);
+    assertThat(within(last)).isEqualTo(2L);
   }
 
   @Test

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
@@ -276,7 +275,7 @@ final class ServerTlsOptions {
   }
 
   private static List<Path> files(@Nullable Path option) {
-    return Stream.ofNullable(option).toList();
+    return option == null ? List.of() : List.of(option);
   }
 
   private TlsPolicy.Builder peerPolicy() {

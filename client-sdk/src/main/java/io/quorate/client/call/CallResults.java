@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the result of a future to the result or exception that a caller receives. Stateless. */
 public final class CallResults {
@@ -52,7 +53,7 @@ public final class CallResults {
    * Converts the result of a future. Unlike {@code thenApply}, it passes a failure on without a
    * wrapper, and a cancellation back.
    */
-  public static <T, U> CompletableFuture<U> map(
+  public static <T, U extends @Nullable Object> CompletableFuture<U> map(
       CompletableFuture<T> future, Function<? super T, ? extends U> convert) {
     return map(future, convert, late -> {});
   }
@@ -62,7 +63,7 @@ public final class CallResults {
    *
    * @param discard receives the result if the caller has cancelled or completed the returned future
    */
-  public static <T, U> CompletableFuture<U> map(
+  public static <T, U extends @Nullable Object> CompletableFuture<U> map(
       CompletableFuture<T> future,
       Function<? super T, ? extends U> convert,
       Consumer<? super T> discard) {

@@ -89,7 +89,7 @@ public final class AsyncTypedView<K, V> {
         BaseClient.enterUpdates(client, operations.layout().key(key));
     BiFunction<Transaction, Optional<KeyValue>, Optional<V>> body = (tx, found) ->
         place.compute(() -> operations.update(key, found, function, tx::write, tx::delete));
-    return CallResults.map(
+    return CallResults.<Optional<V>, @Nullable V>map(
         place.send(options -> transact(key, options, body)), value -> value.orElse(null));
   }
 

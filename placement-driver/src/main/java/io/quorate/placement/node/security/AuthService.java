@@ -185,10 +185,10 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       Futures.onComplete(withHash(namespace, request, call), (change, failure) -> {
         if (failure != null) {
           respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
-        } else if (change == null) {
+        } else if (change.isEmpty()) {
           respond(out, refused(PasswordHost.TOO_LONG));
         } else {
-          change(namespace, image, change, out);
+          change(namespace, image, change.get(), out);
         }
       });
     }
@@ -253,9 +253,9 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   /**
    * Returns the change for the log: passwords are hashed, and fields of the transport are removed.
-   * The result is null if a password is too long.
+   * The result is empty if a password is too long.
    */
-  private CompletableFuture<@Nullable AdministerRequest> withHash(
+  private CompletableFuture<Optional<AdministerRequest>> withHash(
       int namespace, AdministerRequest request, Context call) {
     AdministerRequest.Builder change = request.toBuilder().clearEnvelope().clearAsUser();
     if (request.hasImportUser()) {
@@ -290,26 +290,26 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
           hash -> change.getChangePasswordBuilder().setHashedPassword(hash),
           change);
     }
-    return CompletableFuture.completedFuture(change.build());
+    return CompletableFuture.completedFuture(Optional.of(change.build()));
   }
 
-  private CompletableFuture<@Nullable AdministerRequest> hashed(
+  private CompletableFuture<Optional<AdministerRequest>> hashed(
       int namespace,
       Context call,
       Optional<String> password,
       Consumer<String> set,
       AdministerRequest.Builder change) {
     if (password.isEmpty()) {
-      return CompletableFuture.completedFuture(change.build());
+      return CompletableFuture.completedFuture(Optional.of(change.build()));
     }
     if (PasswordHost.isTooLong(password.get())) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     return passwords
         .hash(namespace, password.get(), change.getNonce(), () -> !call.isCancelled())
         .thenApply(hash -> {
           set.accept(hash);
-          return change.build();
+          return Optional.of(change.build());
         });
   }
 
