@@ -62,7 +62,8 @@ final class JointChange {
     return 2 * voters.stream().filter(silent).count() < voters.size();
   }
 
-  private static List<Step> steps(List<Step> remaining) {
+  /** Returns the steps of the next change; none if the first is no promotion or removal. */
+  static List<Step> steps(List<Step> remaining) {
     return remaining.stream()
         .takeWhile(step -> step instanceof Step.Promote || step instanceof Step.Remove)
         .toList();

@@ -273,10 +273,15 @@ public final class OperatorController {
       }
       Optional<RegionInfo> region = regions.apply(progress.operator().id());
       Step step = progress.operator().steps().get(progress.step());
+      // A joint change waits for all of its learners.
+      Optional<String> failure = failureReason(step, lost, silent)
+          .or(() -> JointChange.steps(remaining(progress)).stream()
+              .flatMap(joint -> failureReason(joint, lost, silent).stream())
+              .findFirst());
       if (region.isEmpty()) {
         end(progress, State.CANCELLED, "the region no longer exists", nowNanos);
-      } else if (failureReason(step, lost, silent).isPresent()) {
-        end(progress, State.CANCELLED, failureReason(step, lost, silent).get(), nowNanos);
+      } else if (failure.isPresent()) {
+        end(progress, State.CANCELLED, failure.get(), nowNanos);
         // The region itself is healthy: a repair may start without a pause.
         coolingDown.remove(progress.operator().id());
       } else if (JointChange.losesMajority(remaining(progress), region.get(), silent)) {

@@ -106,6 +106,24 @@ class OperatorControllerTest {
   }
 
   @Test
+  void jointChangeIsCancelledWhenAnyOfItsLearnersIsLost() {
+    Peer second = new Peer(new StoreId(5), 98, PeerRole.LEARNER);
+    RegionInfo region = region(1, 3, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER, second);
+    List<Step> steps =
+        List.of(new Step.Promote(NEW_LEARNER.store()), new Step.Promote(second.store()));
+    assertThat(
+            admit(new Operator("test", Operator.Kind.REPLICA, region, steps, "a test"), region, 0))
+        .isEmpty();
+    Predicate<StoreId> lost = second.store()::equals;
+
+    operatorController.tick(
+        operatorController.running(), id -> Optional.of(region), lost, lost, SECOND);
+
+    assertThat(operatorController.running()).isEmpty();
+    assertThat(last().note()).isEqualTo("store 5 is down or being drained");
+  }
+
+  @Test
   void replicaThatBecameLeaderTransfersLeadershipBeforeRemoval() {
     admit(move, start, 0);
     onMessage(region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 1);
