@@ -17,7 +17,7 @@ final class TransactionProperties {
   @Test
   void transactionsAreWholeInEveryWorld() {
     Long only = Long.getLong("seed");
-    long seeds = only == null ? Long.getLong("seeds", 500) : 1;
+    long seeds = only == null ? Long.getLong("seeds", 1000) : 1;
     long committed = 0;
     for (long i = 0; i < seeds; i++) {
       committed += run(only == null ? SeedBase.plus(i) : only);

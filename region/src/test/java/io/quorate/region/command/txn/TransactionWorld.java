@@ -173,6 +173,10 @@ final class TransactionWorld {
   }
 
   private final Random random;
+
+  /** Whether messages keep up with the transactions. Otherwise most of these are abandoned. */
+  private final boolean fast;
+
   private final TreeMap<Bytes, Place> regions = new TreeMap<>();
   private final List<Runnable> wire = new ArrayList<>();
   private final List<Coordinator> coordinators = new ArrayList<>();
@@ -186,6 +190,7 @@ final class TransactionWorld {
 
   TransactionWorld(long seed) {
     random = new Random(seed);
+    fast = seed % 2 != 0;
     regions.put(
         Bytes.EMPTY,
         new Place(
@@ -209,6 +214,11 @@ final class TransactionWorld {
   // ------------------------------------------------------------------ steps
 
   void step() {
+    if (fast) {
+      coordinate();
+      deliver();
+      applyOne();
+    }
     switch (random.nextInt(20)) {
       case 0 -> begin();
       case 1, 2, 3, 4 -> coordinate();
