@@ -2,6 +2,7 @@ package io.quorate.region.command.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.region.command.txn.TransactionWorld.Delivery;
 import io.quorate.testing.SeedBase;
 import org.junit.jupiter.api.Test;
 
@@ -12,25 +13,32 @@ import org.junit.jupiter.api.Test;
  * {@code -Dseed=N}, or more of them with {@code -Dseeds=N}.
  */
 final class TransactionProperties {
-  private static final int STEPS = 400;
+  @Test
+  void transactionsAreWholeWhenMessagesKeepUp() {
+    runWorlds(Delivery.FAST, 400);
+  }
 
   @Test
-  void transactionsAreWholeInEveryWorld() {
+  void transactionsAreWholeWhenMostAreAbandoned() {
+    runWorlds(Delivery.SLOW, 800);
+  }
+
+  private static void runWorlds(Delivery delivery, int steps) {
     Long only = Long.getLong("seed");
-    long seeds = only == null ? Long.getLong("seeds", 1000) : 1;
+    long seeds = only == null ? Long.getLong("seeds", 500) : 1;
     long committed = 0;
     for (long i = 0; i < seeds; i++) {
-      committed += run(only == null ? SeedBase.plus(i) : only);
+      committed += run(only == null ? SeedBase.plus(i) : only, delivery, steps);
     }
     if (only == null) {
       assertThat(committed).as("transactions that made it").isGreaterThan(seeds);
     }
   }
 
-  private static int run(long seed) {
+  private static int run(long seed, Delivery delivery, int steps) {
     try {
-      TransactionWorld world = new TransactionWorld(seed);
-      for (int step = 0; step < STEPS; step++) {
+      TransactionWorld world = new TransactionWorld(seed, delivery);
+      for (int step = 0; step < steps; step++) {
         world.step();
       }
       world.settle();

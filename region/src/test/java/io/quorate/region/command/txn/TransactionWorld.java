@@ -172,11 +172,15 @@ final class TransactionWorld {
     }
   }
 
+  enum Delivery {
+    /** Messages keep up with the transactions. */
+    FAST,
+    /** Messages fall behind, so that most transactions are abandoned. */
+    SLOW
+  }
+
   private final Random random;
-
-  /** Whether messages keep up with the transactions. Otherwise most of these are abandoned. */
-  private final boolean fast;
-
+  private final Delivery delivery;
   private final TreeMap<Bytes, Place> regions = new TreeMap<>();
   private final List<Runnable> wire = new ArrayList<>();
   private final List<Coordinator> coordinators = new ArrayList<>();
@@ -188,9 +192,9 @@ final class TransactionWorld {
   private long oracle = 1;
   private long nextRegion = 2;
 
-  TransactionWorld(long seed) {
+  TransactionWorld(long seed, Delivery delivery) {
     random = new Random(seed);
-    fast = seed % 2 != 0;
+    this.delivery = delivery;
     regions.put(
         Bytes.EMPTY,
         new Place(
@@ -214,7 +218,7 @@ final class TransactionWorld {
   // ------------------------------------------------------------------ steps
 
   void step() {
-    if (fast) {
+    if (delivery == Delivery.FAST) {
       coordinate();
       deliver();
       applyOne();
