@@ -11,14 +11,18 @@ import java.util.Set;
 /**
  * Keeps a cluster at rest whose stores differ by about the tolerance. History, garbage and load
  * fluctuate, so any threshold is crossed by chance some day. Once the stores have not changed for a
- * while, a move for size starts only if it would also be planned with fuller targets, or its source
- * is low on space. Belongs to one term of PD's leader. Thread-safe.
+ * while, a move for size starts only if it would also be planned with fuller targets and a larger
+ * disk of its source, or the source is low on space. Belongs to one term of PD's leader.
+ * Thread-safe.
  */
 public final class BalanceHysteresis {
   /** Long enough to have seen the usual fluctuations without a move. */
   private static final Duration REST = Duration.ofMinutes(30);
 
-  /** Share by which the targets are taken to be fuller, but at least by the tolerance. */
+  /**
+   * Share by which the targets are taken to be fuller, but at least by the tolerance, and the
+   * source's disk to be larger. Above high-space-ratio, a little garbage outweighs many replicas.
+   */
   private static final double MARGIN = 0.05;
 
   /**
@@ -88,6 +92,9 @@ public final class BalanceHysteresis {
         stores[i] = store.with(store.quota(), store.tally().moreReplicas(0, more, 0));
       } else if (StoreFilterReason.isLowOnSpace(store, config)) {
         return false;
+      } else {
+        stores[i] = store.with(
+            store.disk().largerBy((long) (MARGIN * (double) store.disk().capacity())));
       }
     }
     return !BalanceRegions.wouldMove(view.with(stores, view.busy()), config, region, peer);

@@ -79,6 +79,10 @@ public record StoreView(
 
     public static final Disk UNKNOWN = new Disk(0, 0, 0);
 
+    Disk largerBy(long bytes) {
+      return new Disk(capacity + bytes, available + bytes, used, isFull, isStalled, forecast);
+    }
+
     Disk with(DiskForecast expected) {
       return new Disk(capacity, available, used, isFull, isStalled, Optional.of(expected));
     }

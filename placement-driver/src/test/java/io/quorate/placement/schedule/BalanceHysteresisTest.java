@@ -98,6 +98,24 @@ class BalanceHysteresisTest {
   }
 
   @Test
+  void diskJustAboveHighSpaceRatioStartsNoMoveAtRest() {
+    createRegions(NEARLY_ITS_SHARE);
+    fillFirstDisk(69);
+    rest(40);
+    fillFirstDisk(72);
+    assertThat(planned()).isNotEmpty();
+    assertThat(minute()).isEmpty();
+    fillFirstDisk(75);
+    assertThat(minute()).isNotEmpty();
+  }
+
+  private void fillFirstDisk(int percent) {
+    long capacity = 10 * REGION_BYTES;
+    long used = capacity / 100 * percent;
+    cluster.disk(1, new StoreView.Disk(capacity, capacity - used, used));
+  }
+
+  @Test
   void storeThatIsLowOnSpaceIsExempt() {
     createRegions(NEARLY_ITS_SHARE);
     long capacity = 10 * REGION_BYTES;
