@@ -122,6 +122,11 @@ public final class MergeChecker implements Scheduler {
       return new SchedulingDecision.Planned(new Operator(
           NAME, Operator.Kind.MERGE, left, List.of(new Step.Merge(right.descriptor())), reason));
     }
+    if (!limits.allowsMove(left, right)) {
+      return SchedulingDecision.nothing(
+          "they are on different stores, and together almost at max-merge-region-size or"
+              + " max-merge-region-keys");
+    }
     boolean rightMoves = right.approximateBytes() <= left.approximateBytes();
     RegionInfo mover = rightMoves ? right : left;
     RegionInfo stays = rightMoves ? left : right;

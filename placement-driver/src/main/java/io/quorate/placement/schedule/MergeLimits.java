@@ -16,6 +16,12 @@ record MergeLimits(long bytes, long keys, double requestRate, double byteRate) {
   /** Share of one store's processors that all stores together may use while hot regions merge. */
   private static final double LIGHT_USE = 0.8;
 
+  /**
+   * Share of the limits up to which replicas move for a merge. Sizes fluctuate: a pair at the limit
+   * would exceed it after the move, and balancing would move the replica back, for ever.
+   */
+  private static final double MOVE_SHARE = 0.9;
+
   static MergeLimits of(ClusterView view, ScheduleConfig config) {
     SplitThresholds splits = view.splitThresholds();
     List<StoreView> stores =
@@ -58,6 +64,12 @@ record MergeLimits(long bytes, long keys, double requestRate, double byteRate) {
   boolean allowsSize(RegionInfo left, RegionInfo right) {
     return left.approximateBytes() + right.approximateBytes() <= bytes
         && left.approximateKeys() + right.approximateKeys() <= keys;
+  }
+
+  /** Returns whether the pair is small enough to move one of them to the stores of the other. */
+  boolean allowsMove(RegionInfo left, RegionInfo right) {
+    return left.approximateBytes() + right.approximateBytes() <= MOVE_SHARE * (double) bytes
+        && left.approximateKeys() + right.approximateKeys() <= MOVE_SHARE * (double) keys;
   }
 
   /** Returns whether one leader can serve both regions, although one of them is hot. */

@@ -92,6 +92,19 @@ class MergeCheckerTest {
   }
 
   @Test
+  void regionsNearTheLimitMergeOnlyWithoutAMove() {
+    twoRegions(26 << 20);
+    cluster.store(4, Map.of());
+    assertThat(merges(DEFAULTS, STORE)).as("on the same stores").isTrue();
+
+    List<Peer> elsewhere = List.of(Peer.voter(1, 21), Peer.voter(2, 22), Peer.voter(4, 24));
+    cluster.region(2, Bytes.utf8("m"), Bytes.EMPTY, 26 << 20, elsewhere, true);
+    assertThat(merges(DEFAULTS, STORE)).as("near the limit").isFalse();
+    cluster.region(2, Bytes.utf8("m"), Bytes.EMPTY, 20 << 20, elsewhere, true);
+    assertThat(merges(DEFAULTS, STORE)).as("well below it").isTrue();
+  }
+
+  @Test
   void hotRegionsMergeOnlyIfOneLeaderCanServeBoth() {
     twoRegions(20 << 20);
     cluster.load(1, any -> new RegionLoad(1e6, 0, RegionLoad.RECENT, 1_000, 0));
