@@ -180,6 +180,8 @@ class LivenessSimulation {
   }
 
   private void runUntilRest() {
+    // PD plans nothing for a region whose leader has failed, but that is no rest.
+    elect();
     int seconds = 0;
     while (!plan().isEmpty() || !controller.running().isEmpty() || isResting()) {
       assertThat(seconds++)
