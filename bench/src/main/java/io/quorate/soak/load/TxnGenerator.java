@@ -12,8 +12,10 @@ import io.quorate.embedded.check.SeenTxn.Step;
 import io.quorate.model.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -231,16 +233,23 @@ final class TxnGenerator {
     };
   }
 
-  /** Writes the initial values of all accounts and duties that do not exist yet. */
+  /**
+   * Writes the initial values of all accounts and duties that do not exist yet. Reads ranges, since
+   * a get for each key takes minutes while threads are paused.
+   */
   void beginWith(BlockingTransaction tx) {
+    Set<Bytes> existing = new HashSet<>();
+    for (int region = 0; region < keys.regions(); region++) {
+      tx.range(keys.numbers(region)).forEach(kv -> existing.add(kv.key()));
+    }
     for (int account = 0; account < keys.accounts(); account++) {
-      if (tx.get(keys.account(account)).isEmpty()) {
+      if (!existing.contains(keys.account(account))) {
         tx.put(keys.account(account), Bytes.utf8(Long.toString(BALANCE)));
       }
     }
     for (int pair = 0; pair < TxnKeys.PAIRS; pair++) {
       for (boolean first : new boolean[] {true, false}) {
-        if (tx.get(keys.duty(pair, first)).isEmpty()) {
+        if (!existing.contains(keys.duty(pair, first))) {
           tx.put(keys.duty(pair, first), Bytes.utf8("1"));
         }
       }
