@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /**
@@ -122,10 +123,10 @@ final class ChurnScenario {
         .longs(load.clients)
         .forEach(
             seed -> threads.add(start(() -> workload.client(new Random(seed), () -> running))));
-    random
-        .longs(load.writers)
-        .forEach(
-            seed -> threads.add(start(() -> workload.writer(new Random(seed), () -> running))));
+    LongAdder writes = new LongAdder();
+    for (long seed : random.longs(load.writers).toArray()) {
+      threads.add(start(() -> writes.add(workload.writer(new Random(seed), () -> running))));
+    }
     random
         .longs(load.operators)
         .forEach(seed -> threads.add(start(() -> changeRegions(new Random(seed)))));
@@ -150,6 +151,7 @@ final class ChurnScenario {
       threads.forEach(CompletableFuture::join);
     }
     IntStream.rangeClosed(1, ModelCluster.STORES).forEach(run.cluster()::assertHealthy);
+    assertThat(writes.sum()).as("acknowledged writes").isGreaterThanOrEqualTo(load.writers);
     return touch(run.cluster());
   }
 

@@ -88,13 +88,18 @@ final class Workload {
     }
   }
 
-  /** Sends small writes until the condition ends. They read nothing, so few of them wait. */
-  void writer(Random random, BooleanSupplier running) {
+  /**
+   * Sends small writes until the condition ends. They read nothing, so few of them wait. Returns
+   * how many were acknowledged.
+   */
+  long writer(Random random, BooleanSupplier running) {
     Requests requests = new Requests(random, run.features(), () -> 0);
+    long acknowledged = 0;
     while (running.getAsBoolean()) {
       Request request = requests.smallWrite();
-      send(driver(random, request), request, TIMEOUT);
+      acknowledged += send(driver(random, request), request, TIMEOUT) ? 1 : 0;
     }
+    return acknowledged;
   }
 
   /** Runs a task while no client acts. */
