@@ -24,7 +24,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all
    * placement drivers and stores support it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 14;
+  public static final int FEATURE_LEVEL_MAX = 15;
 
   /** Feature level from which a recovery that loses data begins a new epoch of the cluster. */
   public static final int CLUSTER_EPOCHS = 14;
