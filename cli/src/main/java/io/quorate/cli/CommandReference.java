@@ -49,7 +49,8 @@ final class CommandReference {
         # Commands
 
         The build generates this page from the command line; `quorate COMMAND --help` prints the same.
-        [Exit codes](monitoring.md) are the same for all commands.
+        `quorate server run --help` shows only the options of a first cluster, and `--help-all` shows all.
+        [Exit codes](monitoring.md#exit-codes) are the same for all commands.
 
         """);
     page.append("| purpose | commands |\n|---|---|\n");

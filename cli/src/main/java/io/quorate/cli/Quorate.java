@@ -112,14 +112,15 @@ public final class Quorate implements Runnable {
       EtcdNames.serverWarnings(environment, chosen.getCommandSpec()).forEach(warn);
     }
     Optional<ConfigFile> file;
-    List<String> options = arguments;
+    List<String> options =
+        likeEtcd ? ShortHelp.select(chosen.getCommandSpec(), arguments) : arguments;
     try {
       Suggestions.requireKnownCommand(chosen, arguments);
       file = server ? ConfigFile.named(arguments) : Optional.empty();
       file.ifPresent(config -> config.applyTo(chosen).forEach(warn));
       if (server) {
         options = withEtcdSettings(
-            chosen, arguments, environment, file.map(ConfigFile::values).orElse(Map.of()), warn);
+            chosen, options, environment, file.map(ConfigFile::values).orElse(Map.of()), warn);
       }
     } catch (IllegalArgumentException e) {
       return usage(err, String.valueOf(e.getMessage()));
@@ -187,7 +188,9 @@ public final class Quorate implements Runnable {
         .setExecutionExceptionHandler((failure, at, parsed) -> {
           Failure what =
               startsProcesses(at.getCommandSpec()) ? Failure.ofStart(failure) : Failure.of(failure);
-          at.getErr().println("quorate: " + oneLine(what.message()));
+          at.getErr()
+              .println("quorate: " + oneLine(what.message())
+                  + Suggestions.login(what.message(), at.getCommandSpec()));
           return what.exitCode();
         });
   }

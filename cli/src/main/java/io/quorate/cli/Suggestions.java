@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.auth.AuthError;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -137,6 +139,19 @@ public final class Suggestions {
             .map(other -> name + " is an option of etcdctl: use " + other))
         .or(() -> closest(name, spec.optionsMap().keySet())
             .map(other -> "unknown option '" + name + "': did you mean " + other + "?"));
+  }
+
+  /** Returns what to add to the message of a failure if the cluster has missed a login. */
+  static String login(String message, CommandSpec spec) {
+    if (!message.contains(AuthError.USER_EMPTY.text())) {
+      return "";
+    }
+    // A mirror or a migration has two clusters, and the error does not say which one has refused.
+    List<String> options = Stream.of("--user", "--to-user", "--etcd-user")
+        .filter(spec.optionsMap()::containsKey)
+        .map(option -> option + " NAME")
+        .toList();
+    return options.isEmpty() ? "" : "; to log in, add " + String.join(" or ", options);
   }
 
   private static String seeHelp(CommandSpec spec) {

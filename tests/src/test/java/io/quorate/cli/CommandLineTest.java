@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.auth.AuthError;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.server.StoreRunCommand;
 import java.io.PrintWriter;
@@ -166,6 +167,44 @@ class CommandLineTest {
         .contains(
             "--max-store-down-time", "--location-labels", "--store-limit-add-peer", "Default:30m");
     assertThat(quorate("--version").out()).startsWith("quorate ");
+  }
+
+  @Test
+  void helpOfAServerFitsAScreenAndNamesTheWayToAllOptions() {
+    for (String line : List.of("server run --help", "server run -h", "help server run")) {
+      Ended ended = quorate(line.split(" "));
+      assertThat(ended.exitCode()).as(line).isZero();
+      assertThat(ended.out())
+          .as(line)
+          .contains("--initial-cluster=", "--join=", "quorate server run --help-all")
+          .doesNotContain("--raft-heartbeat");
+      assertThat(ended.out().lines()).as(line).hasSizeLessThanOrEqualTo(55);
+    }
+
+    Ended all = quorate("server", "run", "--help-all");
+    assertThat(all.exitCode()).isZero();
+    assertThat(all.out())
+        .contains(
+            subcommand(subcommand(Quorate.commandLine(), "server"), "run")
+                .getCommandSpec()
+                .options()
+                .stream()
+                .filter(option -> !option.hidden())
+                .map(OptionSpec::longestName)
+                .toList())
+        .contains("Exit codes:");
+  }
+
+  @Test
+  void missingLoginNamesTheOptionsOfTheCommand() {
+    CommandLine root = Quorate.commandLine();
+    String refusal = AuthError.USER_EMPTY.text();
+    assertThat(Suggestions.login(refusal, subcommand(root, "get").getCommandSpec()))
+        .isEqualTo("; to log in, add --user NAME");
+    assertThat(Suggestions.login(refusal, subcommand(root, "migrate").getCommandSpec()))
+        .isEqualTo("; to log in, add --user NAME or --etcd-user NAME");
+    assertThat(Suggestions.login("permission denied", subcommand(root, "get").getCommandSpec()))
+        .isEmpty();
   }
 
   @Test

@@ -123,7 +123,7 @@ class OptionUseTest {
             .filter(name -> !name.startsWith("soak-"))
             .map(name -> "\n  " + name + " ")
             .toList());
-    String server = help("server", "run");
+    String server = help("server", "run", ShortHelp.ALL);
     assertThat(server.substring(server.indexOf(GroupedHelp.TUNING)))
         .contains("--raft-heartbeat=", "--scatter-ttl=")
         .doesNotContain("--cert-file=", "--location-labels=");
