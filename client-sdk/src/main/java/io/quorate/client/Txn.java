@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 @Api
 public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failure) {
   public Txn {
-    compares = List.copyOf(compares);
+    compares = OwnerCondition.expand(compares);
     success = List.copyOf(success);
     failure = List.copyOf(failure);
   }

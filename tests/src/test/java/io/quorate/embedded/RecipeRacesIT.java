@@ -11,8 +11,10 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.Operation;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RequestOptions;
+import io.quorate.client.TxnOp;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.lease.Session;
 import io.quorate.client.recipe.Barrier;
@@ -314,6 +316,75 @@ class RecipeRacesIT {
     listed.close();
     assertThat(within(listed.lost())).isEqualTo(Loss.RELEASED);
     assertThat(within(other.get(listed.key()))).isEmpty();
+  }
+
+  @Test
+  void keptConditionSurvivesEveryWriteOfItsHolder() {
+    KvClient view = PrefixClient.of(client, utf8("kept/"));
+    ServiceRegistry registry = new ServiceRegistry(view, utf8("services"));
+    Held listed = within(registry.register(session, "api", "a", utf8("1")));
+    Compare kept = listed.fencingCondition();
+    TxnOp own = TxnOp.put(listed.key(), utf8("own"), PutOptions.DEFAULT.withLease(session.id()));
+    for (int round = 0; round < 2; round++) {
+      within(registry.update(listed, utf8("updated")));
+      assertThat(within(view.txn().when(kept).then(own).commit()).succeeded()).isTrue();
+    }
+    assertThat(listed.isHeld()).isTrue();
+    listed.close();
+    assertThat(within(listed.lost())).isEqualTo(Loss.RELEASED);
+    assertThat(within(view.get(listed.key()))).isEmpty();
+  }
+
+  @Test
+  void keptConditionFailsAfterEveryKindOfSuccessor() {
+    ServiceRegistry registry = new ServiceRegistry(client, utf8("succeeded"));
+    Function<Session, Held> register = by -> within(registry.register(by, "api", "a", utf8("new")));
+    List<Function<Held, Object>> successors = List.of(
+        first -> register.apply(session),
+        first -> register.apply(otherSession),
+        first -> register.apply(within(other.leases().keepAlive(session.id()))),
+        first ->
+            List.of(register.apply(otherSession), within(first.lost()), register.apply(session)),
+        first -> within(first.release().thenApply(released -> first))
+            .lost()
+            .thenCompose(released -> registry.register(session, "api", "a", utf8("new")))
+            .join(),
+        first -> within(other.put(first.key(), utf8("new"))));
+    for (Function<Held, Object> successor : successors) {
+      Held first = within(registry.register(session, "api", "a", utf8("old")));
+      Compare kept = first.fencingCondition();
+      assertThat(holds(kept)).isTrue();
+      assertThat(successor.apply(first)).isNotNull();
+      assertThat(holds(kept)).isFalse();
+      assertLost(registry.update(first, utf8("late")));
+      first.close();
+      assertThat(within(other.get(first.key())).map(KeyValue::value)).contains(utf8("new"));
+    }
+  }
+
+  @Test
+  void instanceStaysListedWhileItRegistersAgain() {
+    ServiceRegistry registry = new ServiceRegistry(client, utf8("again"));
+    Held first = within(registry.register(session, "api", "a", utf8("1")));
+    within(registry.update(first, utf8("2")));
+    within(registry.register(session, "api", "a", utf8("3")));
+    assertThat(first.isHeld()).isFalse();
+    Held last = within(registry.register(otherSession, "api", "a", utf8("4")));
+    assertThat(within(other.get(last.key())).map(KeyValue::createRevision))
+        .contains(first.fencingToken());
+  }
+
+  @Test
+  void releaseDuringTheNextRegistrationLeavesItListed() {
+    ServiceRegistry registry = new ServiceRegistry(client, utf8("overlap"));
+    Held first = within(registry.register(session, "api", "a", utf8("1")));
+    Pause put = client.pause(0);
+    CompletableFuture<Held> second = registry.register(session, "api", "a", utf8("2"));
+    put.await();
+    first.close();
+    put.respond();
+    assertThat(holds(within(second).fencingCondition())).isTrue();
+    assertThat(within(other.get(first.key())).map(KeyValue::value)).contains(utf8("2"));
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
-import io.quorate.client.RangeResult;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.lease.Session;
@@ -22,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -45,15 +43,15 @@ public final class Held implements AutoCloseable {
   private final Bytes key;
   private final long token;
 
-  /** Whether a later put takes the key over. Only its mod revision then identifies the owner. */
-  private final boolean replaceable;
+  /** Null unless a later put can take the key over. */
+  private final @Nullable Registration registration;
 
   private final CompletableFuture<Loss> lost = new CompletableFuture<>();
   private final Runnable onDeleted;
   private final WatchRetry retry;
   private volatile @Nullable Watch watch;
 
-  /** Revision of the last own write of the key. */
+  /** Revision of the last write of a registration's key through this object. */
   private volatile long written;
 
   /** The end of the last step that depends on {@link #written}. It never fails. */
@@ -65,14 +63,14 @@ public final class Held implements AutoCloseable {
       Session session,
       Bytes key,
       long token,
-      boolean replaceable,
+      @Nullable Registration registration,
       Runnable onDeleted) {
     this.client = client;
     this.session = session;
     this.key = key;
     this.token = token;
     this.written = token;
-    this.replaceable = replaceable;
+    this.registration = registration;
     this.onDeleted = onDeleted;
     this.retry = new WatchRetry(client, KeyRange.single(key));
   }
@@ -84,25 +82,26 @@ public final class Held implements AutoCloseable {
    */
   static Held created(
       KvClient client, Session session, Bytes key, long revision, Runnable onDeleted) {
-    return new Held(client, session, key, revision, /* replaceable= */ false, onDeleted)
-        .begin(Runnable::run);
+    return new Held(client, session, key, revision, null, onDeleted).begin(Runnable::run);
   }
 
   /** Same, for the claim of an item. Its watch starts after a pause, so short work needs none. */
   static Held claimed(KvClient client, Session session, Bytes key, long revision) {
-    return new Held(client, session, key, revision, /* replaceable= */ false, () -> {})
+    return new Held(client, session, key, revision, null, () -> {})
         .begin(IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS));
   }
 
   /** Creates the ownership of a key that may have had another owner, even under the same lease. */
-  static Held taken(KvClient client, Session session, Bytes key, long revision) {
-    return new Held(client, session, key, revision, /* replaceable= */ true, () -> {})
-        .begin(Runnable::run);
+  static Held taken(
+      KvClient client, Session session, Bytes key, long revision, Registration registration) {
+    Held held = new Held(client, session, key, revision, registration, () -> {});
+    Futures.ignore(registration.replaced().thenRun(() -> held.lose(Loss.KEY_GONE)));
+    return held.begin(Runnable::run);
   }
 
   private Held begin(Executor watchStarter) {
-    Session.Reliance registration = session.relied(why -> lose(Loss.of(why)));
-    Futures.ignore(lost.thenRun(registration::close));
+    Session.Reliance reliance = session.relied(why -> lose(Loss.of(why)));
+    Futures.ignore(lost.thenRun(reliance::close));
     watchStarter.execute(() -> watchKey(token));
     return this;
   }
@@ -130,12 +129,12 @@ public final class Held implements AutoCloseable {
   }
 
   /**
-   * Returns a transaction condition that fails after the ownership was lost. That of a registration
-   * also fails after {@link ServiceRegistry#update}: call this method for each transaction.
+   * Returns a transaction condition that fails after the ownership was lost. It can be kept: writes
+   * of the key under the session's lease do not change it.
    */
   public Compare fencingCondition() {
-    return replaceable
-        ? Compare.modRevision(key, Relation.EQUAL, written)
+    return registration != null
+        ? registration.condition()
         : Compare.createRevision(key, Relation.EQUAL, token);
   }
 
@@ -159,49 +158,62 @@ public final class Held implements AutoCloseable {
   public CompletableFuture<Void> release() {
     lose(Loss.RELEASED);
     return afterWrites(() -> IdempotentRetry.retryWhileTemporary(
-            client,
-            () -> client.txn().when(fencingCondition()).then(TxnOp.delete(key)).commit(),
-            () -> true))
+                client, () -> whileOwned(client, TxnOp.delete(key)), () -> true)
+            .thenAccept(done -> onKeyGone(/* deleted= */ done.succeeded())))
         .thenRun(onDeleted);
   }
 
   /** Changes the value. Fails with {@link LostException} and writes nothing after a loss. */
   CompletableFuture<Void> write(KvClient writer, Bytes value) {
     TxnOp put = TxnOp.put(key, value, PutOptions.DEFAULT.withLease(session.id()));
-    AtomicInteger attempts = new AtomicInteger();
-    Supplier<CompletableFuture<TxnResult>> attempt = () -> {
-      // An earlier attempt may have changed the mod revision itself.
-      TxnOp[] check = replaceable && attempts.getAndIncrement() > 0
-          ? new TxnOp[] {TxnOp.get(key)}
-          : new TxnOp[0];
-      return writer.txn().when(fencingCondition()).then(put).otherwise(check).commit();
-    };
     // The release of a registration needs the outcome, so it does not end the attempts.
-    BooleanSupplier wanted = replaceable ? () -> !session.isLost() : this::isHeld;
-    return afterWrites(() -> IdempotentRetry.retryWhileTemporary(writer, attempt, wanted)
-        .thenAccept(done -> onWritten(done, value)));
+    BooleanSupplier wanted = registration != null ? () -> !session.isLost() : this::isHeld;
+    return afterWrites(
+        () -> IdempotentRetry.retryWhileTemporary(writer, () -> whileOwned(writer, put), wanted)
+            .thenAccept(this::onWritten));
   }
 
-  private void onWritten(TxnResult done, Bytes value) {
-    Optional<Long> revision = done.succeeded()
-        ? Optional.of(done.revision())
-        : done.results().stream()
-            .flatMap(found -> ((RangeResult) found).kvs().stream())
-            .filter(kv -> isOurs(kv) && kv.value().equals(value) && kv.createRevision() <= token)
-            .map(KeyValue::modRevision)
-            .findFirst();
-    if (revision.isEmpty()) {
-      lose(Loss.KEY_GONE);
+  /**
+   * Executes an operation unless the key has another owner. A registration first expects its own
+   * last write. That keeps a late attempt from undoing later writes, and issues no condition that a
+   * successor would have to invalidate.
+   */
+  private CompletableFuture<TxnResult> whileOwned(KvClient writer, TxnOp operation) {
+    Supplier<CompletableFuture<TxnResult>> fenced =
+        () -> writer.txn().when(fencingCondition()).then(operation).commit();
+    if (registration == null) {
+      return fenced.get();
+    }
+    return writer
+        .txn()
+        .when(Compare.modRevision(key, Relation.EQUAL, written))
+        .then(operation)
+        .commit()
+        .thenCompose(
+            done -> done.succeeded() ? CompletableFuture.completedFuture(done) : fenced.get());
+  }
+
+  private void onWritten(TxnResult done) {
+    if (!done.succeeded()) {
+      onKeyGone(/* deleted= */ false);
       throw new CompletionException(new LostException(Loss.KEY_GONE, key));
     }
-    written = revision.get();
+    written = done.revision();
+  }
+
+  /** Ends the ownership of a key that was deleted, or may have another owner. */
+  private void onKeyGone(boolean deleted) {
+    if (registration != null) {
+      registration.end(deleted);
+    }
+    lose(Loss.KEY_GONE);
   }
 
   /**
    * Runs a step when {@link #written} includes all earlier writes. Cancellation does not end it.
    */
   private <T> CompletableFuture<T> afterWrites(Supplier<CompletableFuture<T>> step) {
-    if (!replaceable) {
+    if (registration == null) {
       return step.get();
     }
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -225,22 +237,11 @@ public final class Held implements AutoCloseable {
     }
   }
 
-  private boolean isOurs(KeyValue kv) {
-    return kv.lease() == session.id();
-  }
-
   /** Ends the ownership unless this version of the key is its own. */
   private void check(KeyValue kv) {
-    if (!isOurs(kv) || kv.createRevision() > token) {
-      lose(Loss.KEY_GONE);
-    } else if (replaceable) {
-      // The event of an own write can arrive before its response.
-      Futures.ignore(afterWrites(() -> {
-        if (kv.modRevision() > written) {
-          lose(Loss.KEY_GONE);
-        }
-        return CompletableFuture.allOf();
-      }));
+    boolean recreated = kv.createRevision() > token;
+    if (recreated || kv.lease() != session.id()) {
+      onKeyGone(/* deleted= */ recreated);
     }
   }
 
@@ -254,7 +255,7 @@ public final class Held implements AutoCloseable {
           public void onUpdate(WatchUpdate update) {
             for (WatchEvent event : update.events()) {
               if (event.type() == WatchEvent.Type.DELETE) {
-                lose(Loss.KEY_GONE);
+                onKeyGone(/* deleted= */ true);
               } else {
                 check(event.kv());
               }
@@ -299,7 +300,7 @@ public final class Held implements AutoCloseable {
         check(kv.get());
         watchKey(found.revision());
       } else {
-        lose(Loss.KEY_GONE);
+        onKeyGone(/* deleted= */ true);
       }
     });
   }

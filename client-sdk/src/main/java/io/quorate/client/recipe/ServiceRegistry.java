@@ -1,13 +1,18 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.Compare;
 import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
+import io.quorate.client.PutResult;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
 import io.quorate.client.lease.Session;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Registry of service instances. An instance is listed as long as its session lives. The keys are
@@ -50,20 +55,40 @@ public final class ServiceRegistry {
       throw new IllegalArgumentException("an instance has a name");
     }
     Bytes key = service(service).concat(Bytes.utf8(instance));
-    PutOptions underLease = PutOptions.DEFAULT.withLease(session.id());
     CompletableFuture<Held> result = new CompletableFuture<>();
-    Futures.onComplete(
-        IdempotentRetry.retryWhileTemporary(
-                client, () -> client.put(key, value, underLease), () -> !session.isLost())
-            .thenApply(put -> Held.taken(client, session, key, put.revision())),
-        (held, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(IdempotentRetry.ofSession(failure, key));
-          } else if (!result.complete(held)) {
-            Futures.ignore(held.release());
-          }
-        });
+    Futures.onComplete(take(session, key, value), (held, failure) -> {
+      if (failure != null) {
+        result.completeExceptionally(IdempotentRetry.ofSession(failure, key));
+      } else if (!result.complete(held)) {
+        Futures.ignore(held.release());
+      }
+    });
     return result;
+  }
+
+  private CompletableFuture<Held> take(Session session, Bytes key, Bytes value) {
+    PutOptions options = PutOptions.DEFAULT.withLease(session.id()).withPrevious();
+    Bytes name = key.slice(prefix.length(), key.length());
+    return whileAlive(session, () -> client.put(key, value, options))
+        .thenCompose(put -> Registration.of(session, key, name, put)
+            .map(begun -> CompletableFuture.completedFuture(
+                Held.taken(client, session, key, put.revision(), begun)))
+            .orElseGet(() -> whileAlive(session, () -> delete(key, put))
+                .thenCompose(deleted -> take(session, key, value))));
+  }
+
+  /** Deletes the key that a put has written, and no later one of the same name. */
+  private CompletableFuture<TxnResult> delete(Bytes key, PutResult put) {
+    return client
+        .txn()
+        .when(Compare.createRevision(key, Compare.Relation.EQUAL, Registration.createRevision(put)))
+        .then(TxnOp.delete(key))
+        .commit();
+  }
+
+  private <T> CompletableFuture<T> whileAlive(
+      Session session, Supplier<CompletableFuture<T>> request) {
+    return IdempotentRetry.retryWhileTemporary(client, request, () -> !session.isLost());
   }
 
   /**
