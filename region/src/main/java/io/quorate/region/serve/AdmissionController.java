@@ -189,6 +189,8 @@ final class AdmissionController {
       Call call = Call.of(request, sink, deadline, command, context.descriptor().range());
       paths.leases().followRevocation(call);
       admitWrite(call, command, 0);
+    } else {
+      Call.reject(request, sink, Refusal.UNKNOWN_KIND);
     }
   }
 

@@ -277,6 +277,10 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       consistencyChecker.verify(verify);
     } else if (read instanceof RaiseEpoch raise) {
       raiseEpoch(entry, raise);
+    } else {
+      // A replica that skipped the entry would differ from those that know it.
+      throw new IllegalStateException(
+          "no rule applies the control entry " + read.getClass().getSimpleName());
     }
     return List.of();
   }
