@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -53,7 +54,7 @@ public final class AbsenceLoad {
       load.write(Double.parseDouble(arguments[4]) * (1 << 20));
       load.check();
       System.out.printf(
-          "%d MiB written, %d failures, slowest put %d ms%n", load.written.get() >> 20, load.failures.get(), load.slowestNanos.get() / 1_000_000);
+          Locale.ROOT, "%d MiB written, %d failures, slowest put %d ms%n", load.written.get() >> 20, load.failures.get(), load.slowestNanos.get() / 1_000_000);
       failed = load.failures.get() > 0;
     }
     System.exit(failed ? 1 : 0);
@@ -114,7 +115,7 @@ public final class AbsenceLoad {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("k%05d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "k%05d", number));
   }
 
   private Bytes value(int key, int round) {

@@ -118,7 +118,7 @@ public final class CopiesLoad {
   }
 
   private static Bytes key(Random random) {
-    return PREFIX.concat(Bytes.utf8("%04d".formatted(random.nextInt(KEYS))));
+    return PREFIX.concat(Bytes.utf8(String.format(Locale.ROOT, "%04d", random.nextInt(KEYS))));
   }
 
   private void write(Random random) {

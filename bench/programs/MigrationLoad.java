@@ -64,7 +64,7 @@ public final class MigrationLoad {
   }
 
   private static ByteString key(int number) {
-    return ByteString.copyFromUtf8("registry/%08d".formatted(number));
+    return ByteString.copyFromUtf8(String.format(Locale.ROOT, "registry/%08d", number));
   }
 
   private static int fill(String server, int keys, int times) throws InterruptedException {
@@ -115,7 +115,7 @@ public final class MigrationLoad {
             long took = System.nanoTime() - began;
             longest.accumulateAndGet(took, Math::max);
             if (took > SLOW_NANOS) {
-              System.err.printf("a write took %d ms and ended at %s%n", took / 1_000_000, Instant.now());
+              System.err.printf(Locale.ROOT, "a write took %d ms and ended at %s%n", took / 1_000_000, Instant.now());
             }
           } catch (RuntimeException e) {
             failures.add(e);

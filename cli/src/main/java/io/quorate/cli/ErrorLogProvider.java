@@ -3,6 +3,7 @@ package io.quorate.cli;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
@@ -87,7 +88,7 @@ public final class ErrorLogProvider implements SLF4JServiceProvider {
         String pattern,
         Object @Nullable [] arguments,
         @Nullable Throwable cause) {
-      String time = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS")
+      String time = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT)
           .format(LocalDateTime.now(ZoneId.systemDefault()));
       System.err.println(time + " " + level + " " + name.substring(name.lastIndexOf('.') + 1) + " "
           + MessageFormatter.basicArrayFormat(pattern, arguments)

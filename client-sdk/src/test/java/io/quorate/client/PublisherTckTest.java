@@ -8,6 +8,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.Flow;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -48,7 +49,7 @@ final class PublisherTckTest {
   }
 
   private static Bytes key(long number) {
-    return Bytes.utf8("k%03d".formatted(number));
+    return Bytes.utf8(String.format(Locale.ROOT, "k%03d", number));
   }
 
   @TestFactory

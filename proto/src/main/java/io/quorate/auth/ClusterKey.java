@@ -14,6 +14,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,13 +40,6 @@ public final class ClusterKey {
 
   private static final String ALGORITHM = "HmacSHA256";
   private static final String HEADER = base64("{\"alg\":\"HS256\",\"typ\":\"JWT\"}");
-
-  /**
-   * The header of a token that is signed with the key of a namespace. The key id is the identity of
-   * the namespace.
-   */
-  private static final String DERIVED_HEADER =
-      "{\"alg\":\"HS256\",\"typ\":\"JWT\",\"kid\":\"%016x\"}";
 
   private static final Pattern KEY_ID = Pattern.compile("\"kid\":\"([0-9a-f]{16})\"");
 
@@ -132,8 +126,15 @@ public final class ClusterKey {
         + Base64.getUrlEncoder().withoutPadding().encodeToString(mac(keyOf(identity), body));
   }
 
+  /**
+   * The header of a token that is signed with the key of a namespace. The key id is the identity of
+   * the namespace.
+   */
   private static String header(long identity) {
-    return identity == 0 ? HEADER : base64(DERIVED_HEADER.formatted(identity));
+    return identity == 0
+        ? HEADER
+        : base64(String.format(
+            Locale.ROOT, "{\"alg\":\"HS256\",\"typ\":\"JWT\",\"kid\":\"%016x\"}", identity));
   }
 
   private SecretKeySpec keyOf(long identity) {

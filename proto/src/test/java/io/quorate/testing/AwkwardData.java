@@ -42,6 +42,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -124,7 +125,7 @@ public final class AwkwardData {
    * @param requestBytes size of the largest put
    */
   public AwkwardData write(int requestBytes) {
-    putAll(400, i -> put(text("mixed/%04d".formatted(i)), bytes(1_000)));
+    putAll(400, i -> put(text(String.format(Locale.ROOT, "mixed/%04d", i)), bytes(1_000)));
     for (String key : List.of("mixed/0199-large", "mixed/0400-large")) {
       // The key and the value each have a tag and a length.
       int overhead = 3 + CodedOutputStream.computeUInt32SizeNoTag(requestBytes);
@@ -152,7 +153,7 @@ public final class AwkwardData {
 
   /** Writes keys that {@link #deleteMany} deletes. About 8,000 of them are 1 MiB of changes. */
   public void writeMany(int keys) {
-    putAll(keys, i -> put(text(MANY + "%07d".formatted(i)), bytes(4)));
+    putAll(keys, i -> put(text(MANY + String.format(Locale.ROOT, "%07d", i)), bytes(4)));
   }
 
   /** Deletes the keys of {@link #writeMany} in one revision, and returns it. */

@@ -22,6 +22,7 @@ import io.quorate.proto.StoreStats;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -68,7 +69,7 @@ final class SimulatedStores implements AutoCloseable {
     TreeSet<Bytes> keys = new TreeSet<>();
     for (int i = 0; i < regionCount - 1; i++) {
       String prefix = PREFIXES.get(i % PREFIXES.size());
-      keys.add(Bytes.utf8(prefix + String.format("%06d", i / PREFIXES.size() * 40)));
+      keys.add(Bytes.utf8(prefix + String.format(Locale.ROOT, "%06d", i / PREFIXES.size() * 40)));
     }
     return List.copyOf(keys);
   }

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -143,7 +144,7 @@ class ElasticIT {
 
   /** Puts one of the keys, which are distributed over the keyspace, and records the result. */
   private void put(BlockingClient client, int number, String reason, int bytes) {
-    Bytes key = Bytes.utf8(String.format("k%05d", (number * 3_571) % KEYS));
+    Bytes key = Bytes.utf8(String.format(Locale.ROOT, "k%05d", (number * 3_571) % KEYS));
     Bytes value = Bytes.utf8((reason + number + "-").repeat(bytes).substring(0, bytes));
     try {
       client.put(key, value);

@@ -378,8 +378,16 @@ class EtcdFuzzIT {
 
   private void report(long seed, int inputs, Held before, boolean keep) throws IOException {
     String line = String.format(
+        Locale.ROOT,
         "%s seed %d: %d inputs, %d wrong, held before %s, after %s, process CPU %d s, %s%n",
-        Instant.now(), seed, inputs, wrong.size(), before, Held.now(), cpuSeconds(), outcomes);
+        Instant.now(),
+        seed,
+        inputs,
+        wrong.size(),
+        before,
+        Held.now(),
+        cpuSeconds(),
+        outcomes);
     LOG.info("{}", line);
     if (keep) {
       Files.writeString(

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -95,15 +96,16 @@ class GoldenClusterIT {
         .join()
         .kvs()
         .stream()
-        .map(item -> "%d %s %s %d %d %d %d"
-            .formatted(
-                revision,
-                item.key().toUtf8(),
-                item.value().toUtf8(),
-                item.createRevision(),
-                item.modRevision(),
-                item.version(),
-                item.lease()));
+        .map(item -> String.format(
+            Locale.ROOT,
+            "%d %s %s %d %d %d %d",
+            revision,
+            item.key().toUtf8(),
+            item.value().toUtf8(),
+            item.createRevision(),
+            item.modRevision(),
+            item.version(),
+            item.lease()));
   }
 
   private void unpack(Path archive) throws IOException {

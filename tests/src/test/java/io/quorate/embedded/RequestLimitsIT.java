@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -371,8 +372,10 @@ class RequestLimitsIT {
     long deleted = 0;
     for (int part = 0; part < TOO_MANY / 10; part++) {
       deleted = kv.deleteRange(DeleteRangeRequest.newBuilder()
-              .setKey(ByteString.copyFromUtf8("removed/" + String.format("%04d", part)))
-              .setRangeEnd(ByteString.copyFromUtf8("removed/" + String.format("%04d", part + 1)))
+              .setKey(
+                  ByteString.copyFromUtf8("removed/" + String.format(Locale.ROOT, "%04d", part)))
+              .setRangeEnd(ByteString.copyFromUtf8(
+                  "removed/" + String.format(Locale.ROOT, "%04d", part + 1)))
               .build())
           .getHeader()
           .getRevision();

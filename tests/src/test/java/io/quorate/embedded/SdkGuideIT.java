@@ -52,7 +52,7 @@ class SdkGuideIT {
       import java.util.concurrent.TimeUnit;
       import java.util.concurrent.atomic.AtomicReference;
       import java.util.concurrent.atomic.LongAdder;
-      public class Example%d {
+      public class Example%s {
         public static void run(ClientConfig connection, KvClient shared, java.io.PrintStream out) throws Exception {
           %s
         }

@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -255,7 +256,7 @@ class WatchIT {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("k%02d/x", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "k%02d/x", number));
   }
 
   private void write(BlockingClient client, int writer) {

@@ -11,6 +11,7 @@ import io.quorate.proto.StoreState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,7 +63,10 @@ public final class BalanceCommand implements Callable<Integer> {
         if (even || waited >= wait.toNanos()) {
           System.out.println(balance);
           System.out.printf(
-              "%s after %d s%n", even ? "balanced" : "not balanced", waited / 1_000_000_000);
+              Locale.ROOT,
+              "%s after %d s%n",
+              even ? "balanced" : "not balanced",
+              waited / 1_000_000_000);
           return even ? 0 : 1;
         }
         Thread.sleep(POLL_INTERVAL.toMillis());

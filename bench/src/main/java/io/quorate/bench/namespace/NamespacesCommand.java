@@ -119,8 +119,11 @@ public final class NamespacesCommand implements Callable<Integer> {
       load.prepare(count, blocking(number -> createAndPut(operator, number)));
       Histogram nanos = load.interval();
       System.out.printf(
+          Locale.ROOT,
           "%d namespaces, from creation to the first put: median %d ms, longest %d ms%n",
-          count, nanos.getValueAtPercentile(50) / 1_000_000, nanos.getMaxValue() / 1_000_000);
+          count,
+          nanos.getValueAtPercentile(50) / 1_000_000,
+          nanos.getMaxValue() / 1_000_000);
     }
   }
 
@@ -150,8 +153,11 @@ public final class NamespacesCommand implements Callable<Integer> {
       long quiet = putInAll(clients);
       ProcessHandle.of(pids.get(0)).orElseThrow().destroyForcibly();
       System.out.printf(
+          Locale.ROOT,
           "a put in each of %d namespaces: %d ms, after kill -9 %d ms%n",
-          count, quiet, putInAll(clients));
+          count,
+          quiet,
+          putInAll(clients));
     }
   }
 
@@ -230,8 +236,10 @@ public final class NamespacesCommand implements Callable<Integer> {
         Thread.sleep(50);
       }
       System.out.printf(
+          Locale.ROOT,
           "quota of 64 MiB: writes stopped at %d MiB, and worked %d ms after the deletion%n",
-          written >> 20, millisSince(deleted));
+          written >> 20,
+          millisSince(deleted));
       operator
           .namespaces()
           .set(name(0), NamespaceSettings.newBuilder().setQuotaBytes(0).build())

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
@@ -75,8 +76,12 @@ public final class NetworkCommand implements Callable<Integer> {
     if (holdSeconds > 0) {
       Endurance.Result result = withQuorate(this::hold);
       out.printf(
+          Locale.ROOT,
           "%d requests, %d failed; %d leases lost; %d elections%n",
-          result.requests(), result.failed(), result.lostLeases(), result.elections());
+          result.requests(),
+          result.failed(),
+          result.lostLeases(),
+          result.elections());
       return result.lostLeases() == 0 && result.elections() == 0 ? 0 : 1;
     }
     List<Map<Operation, Long>> etcd = ofEtcd();

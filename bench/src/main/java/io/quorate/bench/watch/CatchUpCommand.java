@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -98,7 +99,7 @@ public final class CatchUpCommand implements Callable<Integer> {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("%s%08d", PREFIX, number));
+    return Bytes.utf8(String.format(Locale.ROOT, "%s%08d", PREFIX, number));
   }
 
   private void overwrite(QuorateClient client) throws InterruptedException {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -164,14 +165,15 @@ public final class ExpiryCommand implements Callable<Integer> {
 
     @Override
     public synchronized String toString() {
-      return "ended: %d, early: %d, twice: %d; delay of the event in ms: median %d, p99 %d, maximum %d"
-          .formatted(
-              seen.cardinality(),
-              early,
-              repeated,
-              delayMillis.getValueAtPercentile(50),
-              delayMillis.getValueAtPercentile(99),
-              delayMillis.getMaxValue());
+      return String.format(
+          Locale.ROOT,
+          "ended: %d, early: %d, twice: %d; delay of the event in ms: median %d, p99 %d, maximum %d",
+          seen.cardinality(),
+          early,
+          repeated,
+          delayMillis.getValueAtPercentile(50),
+          delayMillis.getValueAtPercentile(99),
+          delayMillis.getMaxValue());
     }
   }
 }

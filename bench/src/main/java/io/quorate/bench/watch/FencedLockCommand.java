@@ -105,6 +105,7 @@ public final class FencedLockCommand implements Callable<Integer> {
     }
     Arrays.sort(delays);
     System.out.printf(
+        Locale.ROOT,
         "end=%s writers=%d requests=%d failed=%d; delay in ms: median %d, maximum %d%n",
         end.name().toLowerCase(Locale.ROOT),
         busy,

@@ -10,6 +10,7 @@ import io.quorate.model.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -105,7 +106,7 @@ public final class OverwriteCommand implements Callable<Integer> {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("overwrite/%08d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "overwrite/%08d", number));
   }
 
   private void put(LoadGenerator load, QuorateClient client) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.quorate.soak.load;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -76,7 +77,7 @@ public record TxnKeys(int regions) {
   }
 
   private static String generation(long round, long generation, int region) {
-    return String.format("%s/list/%d/%08d/", letter(region), round, generation);
+    return String.format(Locale.ROOT, "%s/list/%d/%08d/", letter(region), round, generation);
   }
 
   private static String shelf(int number) {

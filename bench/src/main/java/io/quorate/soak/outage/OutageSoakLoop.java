@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -199,7 +200,8 @@ public final class OutageSoakLoop {
   private void put(QuorateClient client, int first) {
     TxnOp[] puts = IntStream.range(first, Math.min(first + KEYS_PER_TXN, pace.largeKeys()))
         .mapToObj(key -> TxnOp.put(
-            LARGE.start().concat(Bytes.utf8(String.format("%010d", key))), Bytes.utf8("v" + key)))
+            LARGE.start().concat(Bytes.utf8(String.format(Locale.ROOT, "%010d", key))),
+            Bytes.utf8("v" + key)))
         .toArray(TxnOp[]::new);
     client.blocking().txn().then(puts).commit();
   }

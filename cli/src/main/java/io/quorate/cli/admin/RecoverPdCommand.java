@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -71,7 +72,7 @@ final class RecoverPdCommand implements Callable<Integer> {
   }
 
   private static void print(PrintWriter out, RebuildResponse found) {
-    out.println("cluster " + String.format("%016x", found.getClusterId()) + ": "
+    out.println("cluster " + String.format(Locale.ROOT, "%016x", found.getClusterId()) + ": "
         + found.getStoresCount() + " stores, " + found.getRegions() + " regions");
     if (found.getMissingStoresCount() > 0) {
       out.println("stores that have not joined: " + found.getMissingStoresList());
@@ -98,7 +99,7 @@ final class RecoverPdCommand implements Callable<Integer> {
 
   private static Map<String, Object> json(RebuildResponse found) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("cluster", String.format("%016x", found.getClusterId()));
+    json.put("cluster", String.format(Locale.ROOT, "%016x", found.getClusterId()));
     json.put(
         "stores",
         found.getStoresList().stream().map(store -> store.getStoreId()).toList());

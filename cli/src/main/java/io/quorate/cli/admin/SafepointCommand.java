@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
@@ -174,6 +175,7 @@ public final class SafepointCommand implements Runnable {
     history
         .getBarriersList()
         .forEach(barrier -> out.printf(
+            Locale.ROOT,
             "barrier %s at %d by %s, %s old, ends in %s unless renewed%n",
             barrier.getName(),
             barrier.getRevision(),

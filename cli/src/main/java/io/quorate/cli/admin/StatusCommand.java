@@ -126,8 +126,10 @@ public final class StatusCommand implements Callable<Integer> {
     output.print(json(state), out -> {
       MembersResponse members = state.members;
       out.printf(
+          Locale.ROOT,
           "cluster   %016x, feature level %d%n",
-          members.getEnvelope().getClusterId(), members.getFeatureLevel());
+          members.getEnvelope().getClusterId(),
+          members.getFeatureLevel());
       members
           .getMembersList()
           .forEach(pd -> out.println("pd        " + pd.getMemberId() + " at " + pd.getAddress()
@@ -253,7 +255,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static Map<String, Object> json(State state) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("cluster", String.format("%016x", state.members.getEnvelope().getClusterId()));
+    json.put(
+        "cluster",
+        String.format(Locale.ROOT, "%016x", state.members.getEnvelope().getClusterId()));
     json.put("healthy", state.health.isHealthy());
     json.put("failures_survived", state.health.majorities().failuresSurvived());
     json.put("problems", state.health.problems().stream().map(Problem::message).toList());

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -68,7 +69,9 @@ final class Table {
     String format = terminal ? fittedFormat() : pipedFormat;
     List<String> lines = new ArrayList<>();
     for (Row row : rows) {
-      String line = format.formatted(
+      String line = String.format(
+          Locale.ROOT,
+          format,
           row.cells.stream().map(terminal ? Cell::readable : Cell::piped).toArray());
       lines.add(terminal ? line.stripTrailing() : line);
       lines.addAll(row.details);

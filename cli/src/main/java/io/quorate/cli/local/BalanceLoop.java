@@ -5,6 +5,7 @@ import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -33,7 +34,7 @@ record BalanceLoop(PlacementClient placement, PrintWriter progress) {
       Duration waited = Duration.ofNanos(System.nanoTime() - started);
       if (!state.line().equals(printed)) {
         printed = state.line();
-        progress.printf("%4d s  %s%n", waited.toSeconds(), printed);
+        progress.printf(Locale.ROOT, "%4d s  %s%n", waited.toSeconds(), printed);
         progress.flush();
       }
       idlePolls = state.isIdle() ? idlePolls + 1 : 0;

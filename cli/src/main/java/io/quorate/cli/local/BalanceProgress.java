@@ -8,6 +8,7 @@ import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -69,7 +70,7 @@ record BalanceProgress(String line, boolean isIdle, boolean isBalanced) {
 
   private static String counts(List<StoreStatus> stores, ToIntFunction<StoreStats> count) {
     return stores.stream()
-        .map(store -> String.format("%2d", count.applyAsInt(store.getStats())))
+        .map(store -> String.format(Locale.ROOT, "%2d", count.applyAsInt(store.getStats())))
         .collect(Collectors.joining(" "));
   }
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -132,8 +133,12 @@ public final class DevCommand implements Callable<Integer> {
     spec.commandLine()
         .getErr()
         .printf(
+            Locale.ROOT,
             "quorate: starting %d store%s and %d placement driver%s; QUORATE_LOG=INFO shows their log%n",
-            stores, stores == 1 ? "" : "s", pds, pds == 1 ? "" : "s");
+            stores,
+            stores == 1 ? "" : "s",
+            pds,
+            pds == 1 ? "" : "s");
     DevDirectory files = directory(dataDir == null ? temporaryDirectory() : dataDir);
     Path path = files.cluster().directory();
     Runnable cleanUp = dataDir == null ? () -> Directories.delete(path) : () -> {};

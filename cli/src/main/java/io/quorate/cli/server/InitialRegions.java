@@ -5,6 +5,7 @@ import io.quorate.embedded.SplitKeys;
 import io.quorate.model.Bytes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
 
 /**
@@ -56,7 +57,7 @@ public record InitialRegions(
           || c == '\'') {
         escaped.append('\\').append(c);
       } else if (c < 0x20 || c > 0x7e) {
-        escaped.append(String.format("\\u%04x", (int) c));
+        escaped.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
       } else {
         escaped.append(c);
       }

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -378,8 +379,8 @@ final class LeaderFinder {
       long theirs = response.getEnvelope().getClusterId();
       long ours = identity.clusterId();
       if (ours != 0 && theirs != 0 && ours != theirs) {
-        String what = "serves cluster " + String.format("%016x", theirs) + ", not "
-            + String.format("%016x", ours);
+        String what = "serves cluster " + String.format(Locale.ROOT, "%016x", theirs) + ", not "
+            + String.format(Locale.ROOT, "%016x", ours);
         foreign.add(endpoint);
         failed(endpoint, what);
         return;

@@ -5,6 +5,7 @@ import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,7 +27,10 @@ final class WaiterIds {
     Deque<Bytes> unused = UNUSED.get(session);
     return unused == null || unused.isEmpty()
         ? Bytes.utf8(String.format(
-            "%016x-%016x", session.id(), ThreadLocalRandom.current().nextLong()))
+            Locale.ROOT,
+            "%016x-%016x",
+            session.id(),
+            ThreadLocalRandom.current().nextLong()))
         : unused.pop();
   }
 

@@ -14,6 +14,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,7 +56,10 @@ public final class WorkQueue {
     return IdempotentRetry.retryWhileTemporary(client, client::snapshot, () -> true)
         .thenCompose(now -> {
           Bytes key = prefix.concat(Bytes.utf8(String.format(
-              "%016x-%016x", now.revision(), ThreadLocalRandom.current().nextLong())));
+              Locale.ROOT,
+              "%016x-%016x",
+              now.revision(),
+              ThreadLocalRandom.current().nextLong())));
           return client
               .txn()
               .when(Compare.absent(key))

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
@@ -83,7 +84,12 @@ class ChangeSinkLoopTest {
 
   private static KeyValue kv(long number) {
     return new KeyValue(
-        Bytes.utf8(String.format("%03d", number)), Bytes.utf8("v"), number, number, 1, 0);
+        Bytes.utf8(String.format(Locale.ROOT, "%03d", number)),
+        Bytes.utf8("v"),
+        number,
+        number,
+        1,
+        0);
   }
 
   private enum Outcome {

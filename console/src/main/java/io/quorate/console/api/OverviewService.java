@@ -38,7 +38,8 @@ final class OverviewService {
     List<Located> regions = messages.stream().map(Located::of).toList();
     OracleState oracle = ready ? placement.oracle().current().join() : OracleState.NONE;
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("cluster", String.format("%016x", members.getEnvelope().getClusterId()));
+    json.put(
+        "cluster", String.format(Locale.ROOT, "%016x", members.getEnvelope().getClusterId()));
     json.put("feature_level", members.getFeatureLevel());
     json.put("revision", oracle.revision());
     json.put("compacted", oracle.compacted());

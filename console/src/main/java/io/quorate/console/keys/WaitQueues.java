@@ -64,7 +64,8 @@ public final class WaitQueues {
     String candidate = text.substring(at + 1).toLowerCase(Locale.ROOT);
     int dash = candidate.indexOf('-');
     String id = dash < 0 ? candidate : candidate.substring(0, dash);
-    boolean own = id.equals(Long.toHexString(lease)) || id.equals(String.format("%016x", lease));
+    boolean own =
+        id.equals(Long.toHexString(lease)) || id.equals(String.format(Locale.ROOT, "%016x", lease));
     return own ? Optional.of(Bytes.utf8(text.substring(0, at))) : Optional.empty();
   }
 }

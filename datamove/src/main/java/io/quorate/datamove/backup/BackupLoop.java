@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -127,7 +128,7 @@ public final class BackupLoop {
       listener.onWriting();
       List<Callable<Manifest.BackupFile>> jobs = new ArrayList<>();
       for (int i = 0; i < parts.size(); i++) {
-        String name = String.format("keys-%06d.qbk", i + 1);
+        String name = String.format(Locale.ROOT, "keys-%06d.qbk", i + 1);
         KeyRange part = parts.get(i);
         jobs.add(() -> read(barrier, name, client.pages(part, atRevision)));
       }

@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -79,7 +80,7 @@ final class FileSink implements ChangeSink {
   }
 
   private Path path(long number) {
-    return directory.resolve(String.format("changes-%d-%08d.jsonl", part, number));
+    return directory.resolve(String.format(Locale.ROOT, "changes-%d-%08d.jsonl", part, number));
   }
 
   /** Opens a file of an earlier process, and finds its last checkpoint. */

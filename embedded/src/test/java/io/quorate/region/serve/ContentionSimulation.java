@@ -232,7 +232,7 @@ class ContentionSimulation {
     }
 
     private Bytes key(int number) {
-      return cluster.prefix.concat(Bytes.utf8(String.format("%04d", number)));
+      return cluster.prefix.concat(Bytes.utf8(String.format(Locale.ROOT, "%04d", number)));
     }
 
     void deleteBesideWriters() {

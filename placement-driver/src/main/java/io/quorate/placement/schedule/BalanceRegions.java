@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -234,10 +235,18 @@ public final class BalanceRegions implements Scheduler {
       long more = from.tally().bytes() - to.tally().bytes();
       return more > tolerance && !StoreFilterReason.isLowOnSpace(from, config)
           ? String.format(
-              "store %s is %.1f MiB fuller than store %s", from.id(), mib((double) more), to.id())
+              Locale.ROOT,
+              "store %s is %.1f MiB fuller than store %s",
+              from.id(),
+              mib((double) more),
+              to.id())
           : String.format(
+              Locale.ROOT,
               "the disk of store %s is %.0f %% full, that of store %s %.0f %%",
-              from.id(), 100 * usedShare(from), to.id(), 100 * usedShare(to));
+              from.id(),
+              100 * usedShare(from),
+              to.id(),
+              100 * usedShare(to));
     }
 
     private SchedulingDecision tooSmall(StoreView from, StoreView to, double needed) {
@@ -245,15 +254,18 @@ public final class BalanceRegions implements Scheduler {
         return SchedulingDecision.nothing("no store is emptier than store " + from.id());
       }
       return SchedulingDecision.nothing(() -> String.format(
+          Locale.ROOT,
           "from store %s to %s the balance would improve too little: they differ by %.1f MiB, %s",
           from.id(),
           to.id(),
           mib((double) (from.tally().bytes() - to.tally().bytes())),
           weight(from, config) > 1 || weight(to, config) > 1
               ? String.format(
+                  Locale.ROOT,
                   "their disks are %.0f and %.0f %% full",
-                  100 * usedShare(from), 100 * usedShare(to))
-              : String.format("the minimum is %.1f", mib(needed))));
+                  100 * usedShare(from),
+                  100 * usedShare(to))
+              : String.format(Locale.ROOT, "the minimum is %.1f", mib(needed))));
     }
   }
 

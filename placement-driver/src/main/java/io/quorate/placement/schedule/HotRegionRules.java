@@ -9,6 +9,7 @@ import io.quorate.placement.registry.RegionLoad;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
@@ -111,8 +112,11 @@ final class HotRegionRules {
           region,
           List.of(new Step.TransferLeader(id(from), id(follower))),
           String.format(
+              Locale.ROOT,
               "it is hot with %.0f bytes/s, and store %s has more load of hot leaders than store %s",
-              region.load().mean().bytes(), id(from), id(follower)));
+              region.load().mean().bytes(),
+              id(from),
+              id(follower)));
     }
     Peer peer = region.leader().orElseThrow();
     if (urgent && isMostlyRead(region) && whyNotMovable(region, from) == null) {
@@ -134,8 +138,10 @@ final class HotRegionRules {
         region,
         OperatorBuilder.replaceLeader(plan, region, new Step.AddLearner(id(to), 0), id(to)),
         String.format(
+            Locale.ROOT,
             "it is read with %.0f bytes/s, and store %s is saturated",
-            region.load().mean().read(), leader.store()));
+            region.load().mean().read(),
+            leader.store()));
   }
 
   private double movableLeaderLoad(int from, int to) {
@@ -151,6 +157,7 @@ final class HotRegionRules {
     return HotRegions.isHot(region, config)
         ? SchedulingDecision.nothing("it has not been hot for long enough since its last change")
         : SchedulingDecision.nothing(() -> String.format(
+            Locale.ROOT,
             "it is not hot: %.0f bytes/s over %d heartbeats, the threshold is %d over %d",
             region.load().bytes(),
             region.load().samples(),
@@ -182,8 +189,11 @@ final class HotRegionRules {
         region,
         OperatorBuilder.replace(plan, region, peer, id(to)),
         String.format(
+            Locale.ROOT,
             "it is written with %.0f bytes/s, and store %s has more writes than store %s",
-            load, id(from), id(to)));
+            load,
+            id(from),
+            id(to)));
   }
 
   private @Nullable String whyNotMovable(RegionInfo region, int from) {
@@ -257,8 +267,10 @@ final class HotRegionRules {
     return splitInHalves(
         region,
         String.format(
+            Locale.ROOT,
             "it has %.0f %% of the load of store %s, which is saturated",
-            100 * share(region, from), id(from)));
+            100 * share(region, from),
+            id(from)));
   }
 
   private boolean hasIdleProcessor() {

@@ -5,6 +5,7 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +60,10 @@ public final class SchedulingDiagnostics {
         + " MiB, leads " + tally.leaders() + ", including operators in progress");
     if (store.saturation().isSaturated()) {
       lines.add(String.format(
+          Locale.ROOT,
           "saturated: its work waits for the disk %.0f %% of the time, for a processor %.0f %%",
-          100 * store.saturation().disk(), 100 * store.saturation().processor()));
+          100 * store.saturation().disk(),
+          100 * store.saturation().processor()));
     }
     lines.add("new replicas: " + description(StoreFilterReason.ofTarget(store, scheduleConfig)));
     lines.add("leaderships: " + description(StoreFilterReason.ofBalancedLeader(store, view)));
@@ -90,6 +93,7 @@ public final class SchedulingDiagnostics {
         .average()
         .orElse(0);
     return String.format(
+        Locale.ROOT,
         "balance: it holds %.1f MiB, the average is %.1f, differences up to %.1f are tolerated%s",
         (double) store.tally().bytes() / (1 << 20),
         mean / (1 << 20),

@@ -20,6 +20,7 @@ import io.quorate.proto.ShowLoadResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
@@ -136,7 +137,7 @@ class LoadRecorderTest {
   void hotRegionStaysVisible() {
     List<Bytes> splits = new ArrayList<>();
     for (int i = 1; i < 10_000; i++) {
-      splits.add(Bytes.utf8(String.format("%05d", i)));
+      splits.add(Bytes.utf8(String.format(Locale.ROOT, "%05d", i)));
     }
     double[] reads = new double[10_000];
     reads[7_654] = 5_000;

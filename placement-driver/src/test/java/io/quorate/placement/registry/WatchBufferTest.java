@@ -11,6 +11,7 @@ import io.quorate.model.RegionId;
 import io.quorate.placement.cluster.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -19,11 +20,11 @@ class WatchBufferTest {
       new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
 
   private static RegionInfo region(int id, long term) {
-    String start = id == 0 ? "" : String.format("%02d", id);
+    String start = id == 0 ? "" : String.format(Locale.ROOT, "%02d", id);
     return new RegionInfo(
         new RegionDescriptor(
             new RegionId(id + 1),
-            KeyRange.of(Bytes.utf8(start), Bytes.utf8(String.format("%02d", id + 1))),
+            KeyRange.of(Bytes.utf8(start), Bytes.utf8(String.format(Locale.ROOT, "%02d", id + 1))),
             RegionEpoch.FIRST,
             List.of(Peer.voter(1, 1))),
         Optional.of(Peer.voter(1, 1)),

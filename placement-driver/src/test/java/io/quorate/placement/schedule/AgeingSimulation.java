@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -124,6 +125,7 @@ class AgeingSimulation {
       assertThat(PlacementCodec.encodeImage(pd.image()).length)
           .isLessThanOrEqualTo(imageBytes + newSamples * SAMPLE_BYTES + Integer.BYTES * samples);
       System.out.printf(
+          Locale.ROOT,
           "seed %d: %d days, %d operators, %d splits, %d records, fullest disk %.0f %%%n",
           seed,
           Duration.ofNanos(now).toDays(),

@@ -10,6 +10,7 @@ import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -44,8 +45,12 @@ class ConvergenceSimulation {
     double average = 3.0 * bytes(after) / 3 / (3 * 100_000.0);
     double leastMoves = least / average;
     System.out.printf(
+        Locale.ROOT,
         "100 stores, 100,000 regions: %s; at least %.0f moves; bytes uneven by %.2f %%, leaders by %.2f %%%n",
-        outcome, leastMoves, 100 * uneven(after, true), 100 * uneven(after, false));
+        outcome,
+        leastMoves,
+        100 * uneven(after, true),
+        100 * uneven(after, false));
     assertThat(uneven(after, true)).isLessThan(0.03);
     assertThat(uneven(after, false)).isLessThan(0.03);
     assertThat((double) outcome.moves()).isLessThan(leastMoves * 1.1);
@@ -145,7 +150,7 @@ class ConvergenceSimulation {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("%08d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "%08d", number));
   }
 
   private static double bytes(ClusterView view) {

@@ -17,6 +17,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -131,7 +132,8 @@ class GrowthSimulation {
   void repairsGetFasterWithTheNumberOfStores(long seed) {
     double few = new GrowthSimulation().repairsPerStep(seed, 20);
     double many = repairsPerStep(seed, STORES);
-    System.out.printf("repairs per step: %.0f with 20 stores, %.0f with 100%n", few, many);
+    System.out.printf(
+        Locale.ROOT, "repairs per step: %.0f with 20 stores, %.0f with 100%n", few, many);
     assertThat(many / few).as("five times the stores").isGreaterThan(3.5);
   }
 
@@ -139,7 +141,8 @@ class GrowthSimulation {
   void growthGetsFasterWithTheNumberOfStores(long seed) {
     double few = new GrowthSimulation().movesPerStep(seed, 20);
     double many = movesPerStep(seed, STORES);
-    System.out.printf("moves per step: %.0f with 20 stores, %.0f with 100%n", few, many);
+    System.out.printf(
+        Locale.ROOT, "moves per step: %.0f with 20 stores, %.0f with 100%n", few, many);
     assertThat(many / few).as("five times the stores").isGreaterThan(3.5);
   }
 
@@ -235,8 +238,12 @@ class GrowthSimulation {
       quiet = step() == 0 ? quiet + 1 : 0;
       if (quiet == STEPS_OF_REST) {
         System.out.printf(
+            Locale.ROOT,
             "at rest after %d steps: %d moves, %d transfers, %d splits%n",
-            steps - quiet, moves, transfers, splits);
+            steps - quiet,
+            moves,
+            transfers,
+            splits);
         return steps - quiet;
       }
     }
@@ -305,7 +312,8 @@ class GrowthSimulation {
   private void assertBalanced(IntPredicate stores) {
     double bytes = uneven(stores, tally -> (double) tally.bytes());
     double writes = uneven(stores, StoreView.Tally::writeLoad);
-    System.out.printf("uneven: bytes %.1f %%, writes %.1f %%%n", 100 * bytes, 100 * writes);
+    System.out.printf(
+        Locale.ROOT, "uneven: bytes %.1f %%, writes %.1f %%%n", 100 * bytes, 100 * writes);
     assertThat(bytes).as("bytes").isLessThan(0.05);
     assertThat(writes).as("writes").isLessThan(0.05);
   }

@@ -3,6 +3,7 @@ package io.quorate.placement.schedule;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 
@@ -38,15 +39,21 @@ final class PlanningBench {
         plans.add((ended - counted) / 1e6);
       }
       System.out.printf(
+          Locale.ROOT,
           "%d of 100 stores in use: view %s, plan %s, %d operators planned%n",
-          used, summary(views), summary(plans), planned);
+          used,
+          summary(views),
+          summary(plans),
+          planned);
     }
   }
 
   private static String summary(List<Double> millis) {
     List<Double> sorted = millis.stream().skip(ROUNDS / 3).sorted().toList();
     return String.format(
+        Locale.ROOT,
         "%.1f ms (median), %.1f ms (max)",
-        sorted.get(sorted.size() / 2), sorted.get(sorted.size() - 1));
+        sorted.get(sorted.size() / 2),
+        sorted.get(sorted.size() - 1));
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.model.StoreId;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -73,8 +74,10 @@ class ReplicaCheckerProperties {
     }
     cluster.region(
         region,
-        region == 1 ? Bytes.EMPTY : Bytes.utf8(String.format("%04d", region)),
-        region == regions ? Bytes.EMPTY : Bytes.utf8(String.format("%04d", region + 1)),
+        region == 1 ? Bytes.EMPTY : Bytes.utf8(String.format(Locale.ROOT, "%04d", region)),
+        region == regions
+            ? Bytes.EMPTY
+            : Bytes.utf8(String.format(Locale.ROOT, "%04d", region + 1)),
         (1L + random.nextInt(90)) << 20,
         peers,
         random.nextInt(10) != 0);

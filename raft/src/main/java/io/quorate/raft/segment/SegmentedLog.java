@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -206,7 +207,7 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   static Path path(Path directory, int number) {
-    return directory.resolve(String.format("%010d", number) + SEGMENT);
+    return directory.resolve(String.format(Locale.ROOT, "%010d", number) + SEGMENT);
   }
 
   /**

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,9 @@ class LostFilesTest {
   }
 
   private static Path segment(Path database, int number) {
-    return database.resolve("raft-log").resolve(String.format("%010d.segment", number));
+    return database
+        .resolve("raft-log")
+        .resolve(String.format(Locale.ROOT, "%010d.segment", number));
   }
 
   private List<Path> segments() throws IOException {

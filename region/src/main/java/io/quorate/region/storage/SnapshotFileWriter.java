@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.SnapshotChunk;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.EnvOptions;
@@ -49,7 +50,7 @@ final class SnapshotFileWriter implements AutoCloseable {
     OpenFile opened = new OpenFile(family, options, new SstFileWriter(env, options));
     file = opened;
     bytes = 0;
-    String name = String.format("%s-%04d.sst", family, ++number);
+    String name = String.format(Locale.ROOT, "%s-%04d.sst", family, ++number);
     opened.writer().open(directory.resolve(name).toString());
     return opened;
   }

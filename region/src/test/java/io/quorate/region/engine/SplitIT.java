@@ -7,6 +7,7 @@ import io.quorate.model.RegionId;
 import io.quorate.region.serve.RegionHost;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,7 @@ class SplitIT {
     try (RegionCluster cluster = RegionCluster.withoutUnplannedElections(directory, PARENT)) {
       for (int number = 1; number <= SPLITS; number++) {
         RegionId child = new RegionId(100L * number);
-        cluster.split(PARENT, Bytes.utf8("k%02d".formatted(number)), child);
+        cluster.split(PARENT, Bytes.utf8(String.format(Locale.ROOT, "k%02d", number)), child);
 
         await("the parent's store leads region " + child)
             .pollInterval(Duration.ofMillis(10))

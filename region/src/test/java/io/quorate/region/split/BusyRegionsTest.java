@@ -10,6 +10,7 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.testing.Seeds;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -30,7 +31,7 @@ class BusyRegionsTest {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("k%06d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "k%06d", number));
   }
 
   private BusyRegions.Report run(int checks, int requests, int bytes, IntUnaryOperator keys) {

@@ -8,6 +8,7 @@ import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.region.storage.RegionCounters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class SplitKeysTest {
   private static final SplitLimits LIMITS = new SplitLimits(100_000, 1_000, 100, 10_000);
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("k%06d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "k%06d", number));
   }
 
   private static KeySizeHistogram data(int keys, int versions, int bytes) {

@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -203,7 +204,7 @@ final class MergeWriteTest {
 
   private static List<String> ofLeft(List<String> changes) {
     return changes.stream()
-        .filter(entry -> entry.startsWith("%016x".formatted(LEFT.value())))
+        .filter(entry -> entry.startsWith(String.format(Locale.ROOT, "%016x", LEFT.value())))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import io.quorate.model.Protocol;
 import io.quorate.model.RegionError.Misdirected;
 import io.quorate.proto.Envelope;
 import io.quorate.store.StoreIdentity;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -44,6 +45,6 @@ public record EnvelopeCheck(StoreIdentity identity) {
   }
 
   public static String hex(long clusterId) {
-    return String.format("%016x", clusterId);
+    return String.format(Locale.ROOT, "%016x", clusterId);
   }
 }

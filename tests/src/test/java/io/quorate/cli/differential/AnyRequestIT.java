@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -153,8 +154,13 @@ class AnyRequestIT {
         servers.comparePage(page);
       }
     } catch (Finding finding) {
-      String text = "FINDING %s\n  seed %d, step %d: %s"
-          .formatted(finding.getMessage(), seed, step, Finding.cut(call));
+      String text = String.format(
+          Locale.ROOT,
+          "FINDING %s\n  seed %d, step %d: %s",
+          finding.getMessage(),
+          seed,
+          step,
+          Finding.cut(call));
       if (findings.putIfAbsent(finding.kind, text) == null) {
         System.out.println(text);
       }

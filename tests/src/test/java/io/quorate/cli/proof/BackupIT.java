@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,7 +40,7 @@ class BackupIT {
   Path directory;
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("key-%04d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "key-%04d", number));
   }
 
   private static Bytes leasedKey(int number) {

@@ -17,6 +17,7 @@ import io.quorate.testing.SeedBase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,7 +59,7 @@ final class CompactionScenario implements AutoCloseable {
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("m%03d", number));
+    return Bytes.utf8(String.format(Locale.ROOT, "m%03d", number));
   }
 
   private void write(Random random, AtomicLong written) {

@@ -19,6 +19,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,11 +57,11 @@ class GrowthIT {
 
   @Test
   void theTutorialGrowsAndShrinksTheClusterOfDev() throws IOException, InterruptedException {
-    String start = """
+    String start = String.format(Locale.ROOT, """
         $0 --port %d --no-console --timeout 3m > dev.log 2>&1 &
         dev=\\$!
         until grep -q 'ready\\$' dev.log; do kill -0 \\$dev; sleep 0.2; done
-        """.formatted(port);
+        """, port);
     String end = """
         added=$(cat demo/store-*.pid)
         kill $dev
@@ -90,10 +91,11 @@ class GrowthIT {
     StringBuilder lines = new StringBuilder();
     Launcher.quickStart()
         .forEach((name, value) -> lines.append("export " + name + "='" + value + "'\n"));
-    return lines + """
+    return lines
+        + String.format(Locale.ROOT, """
         export PATH='%s':$PATH QUORATE_PD=127.0.0.1:%d
         export QUORATE_JAVA_OPTS="${QUORATE_JAVA_OPTS:-} -Dquorate.process.attached=true"
-        """.formatted(Path.of("..").toAbsolutePath().normalize(), port + 2);
+        """, Path.of("..").toAbsolutePath().normalize(), port + 2);
   }
 
   /** The start of a store's line in {@code store list}. */

@@ -21,6 +21,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -90,8 +91,14 @@ final class ImagedServers implements AutoCloseable {
   /** Does not wait: the server may need the others. */
   void start(int server, String options) {
     ServerConfig config = ServerLines.parse(
-        "--memory=512MiB --disk-reserve=0 --wal-bypass-after=0 --shutdown-timeout=1s --name=m%d --data-dir=%s --listen-client-urls=http://%s --listen-peer-urls=%s %s"
-            .formatted(server, directory(server), address(server), peerUrl(server), options),
+        String.format(
+            Locale.ROOT,
+            "--memory=512MiB --disk-reserve=0 --wal-bypass-after=0 --shutdown-timeout=1s --name=m%d --data-dir=%s --listen-client-urls=http://%s --listen-peer-urls=%s %s",
+            server,
+            directory(server),
+            address(server),
+            peerUrl(server),
+            options),
         Map.of(),
         warning -> {});
     CompletableFuture<ServerNode> node = new CompletableFuture<>();

@@ -4,6 +4,7 @@ import io.quorate.testing.FreeBase;
 import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +32,7 @@ class ManualPagesIT {
    */
   @Test
   void threeServersAreReplacedOneByOne() throws IOException, InterruptedException {
-    String machines = """
+    String machines = String.format(Locale.ROOT, """
         declare -A client=([m1]=%d [m2]=%d [m3]=%d) pid
         peer() { echo "http://127.0.0.1:$((${client[$1]} + 1))"; }
         all=127.0.0.1:${client[m1]},127.0.0.1:${client[m2]},127.0.0.1:${client[m3]}
@@ -47,7 +48,7 @@ class ManualPagesIT {
           until curl -fs http://127.0.0.1:${client[$server]}/readyz; do sleep 0.2; done
         done
         etcdctl --endpoints $all put greeting hello
-        """.formatted(port, port + 2, port + 4);
+        """, port, port + 2, port + 4);
     String steps = ManualPage.commands("upgrade.md")
         .replace("m1:2379,m2:2379,m3:2379", "$all")
         .replace("$server:2379", "127.0.0.1:${client[$server]}");

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -133,7 +134,7 @@ final class MergeScenario {
   private void write(BlockingClient client, int writer) {
     for (long value = 1; !over.get(); value++) {
       for (int i = writer; i < KEYS && !over.get(); i += WRITERS) {
-        String key = String.format("k%03d", i);
+        String key = String.format(Locale.ROOT, "k%03d", i);
         long startedAt = System.nanoTime();
         try {
           client.put(Bytes.utf8(key), Bytes.utf8(Long.toString(value)));
@@ -212,7 +213,7 @@ final class MergeScenario {
       seen.stream().filter(id -> !now.contains(id)).forEach(merged::add);
       seen.addAll(now);
       if (regions.size() < 4 || (regions.size() < 8 && random.nextBoolean())) {
-        Bytes key = Bytes.utf8(String.format("k%03d", 1 + random.nextInt(KEYS - 1)));
+        Bytes key = Bytes.utf8(String.format(Locale.ROOT, "k%03d", 1 + random.nextInt(KEYS - 1)));
         client.placement().admin().split(List.of(key), false).join();
       } else {
         RegionId right =

@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -156,8 +157,9 @@ final class StateLoads {
       WatchRequest.Builder request = WatchRequest.newBuilder();
       request
           .getCreateRequestBuilder()
-          .setKey(ByteString.copyFromUtf8("/devices/%05d/".formatted(i)))
-          .setRangeEnd(ByteString.copyFromUtf8(i % 2 == 0 ? "" : "/devices/%05d0".formatted(i)));
+          .setKey(ByteString.copyFromUtf8(String.format(Locale.ROOT, "/devices/%05d/", i)))
+          .setRangeEnd(ByteString.copyFromUtf8(
+              i % 2 == 0 ? "" : String.format(Locale.ROOT, "/devices/%05d0", i)));
 
       stream.onNext(request.build());
     }
@@ -168,7 +170,8 @@ final class StateLoads {
     int step = 25;
     each(
         count / step,
-        i -> MeasuredTenant.call(channel, "KV/Put", "key: '/devices/%05d/'".formatted(i * step)));
+        i -> MeasuredTenant.call(
+            channel, "KV/Put", String.format(Locale.ROOT, "key: '/devices/%05d/'", i * step)));
 
     await()
         .atMost(TIMEOUT)
@@ -316,7 +319,7 @@ final class StateLoads {
 
   private static List<Bytes> longSplitKeys(int count) {
     return IntStream.range(0, count)
-        .mapToObj(i -> Bytes.utf8("%02d".formatted(i) + LONG))
+        .mapToObj(i -> Bytes.utf8(String.format(Locale.ROOT, "%02d", i) + LONG))
         .toList();
   }
 
@@ -326,8 +329,12 @@ final class StateLoads {
         permissions,
         i -> tenant.call(
             "Auth/RoleGrantPermission",
-            "name: 'sites' perm {permType: READWRITE key: '/%d/%s' range_end: '/%d0'}"
-                .formatted(i, LONG, i)));
+            String.format(
+                Locale.ROOT,
+                "name: 'sites' perm {permType: READWRITE key: '/%d/%s' range_end: '/%d0'}",
+                i,
+                LONG,
+                i)));
     tenant
         .call("Auth/RoleGrantPermission", "name: 'sites' perm {key: 'config'}")
         .join();
@@ -357,11 +364,13 @@ final class StateLoads {
                 tenant.call("Auth/UserAdd", "name: 'user-" + i + "' options {no_password: true}"),
                 (role, user) -> user)
             .thenCompose(added -> tenant
-                .call("Auth/UserGrantRole", "user: 'user-%d' role: 'role-%d'".formatted(i, i))
+                .call(
+                    "Auth/UserGrantRole",
+                    String.format(Locale.ROOT, "user: 'user-%d' role: 'role-%d'", i, i))
                 .thenCombine(
                     tenant.call(
                         "Auth/RoleGrantPermission",
-                        "name: 'role-%d' perm {key: '%d'}".formatted(i, i)),
+                        String.format(Locale.ROOT, "name: 'role-%d' perm {key: '%d'}", i, i)),
                     (a, b) -> b)));
     tenant.call("KV/Range", "key: 'a'").join();
     check.at(count + " users and roles");
@@ -381,8 +390,8 @@ final class StateLoads {
         1_000,
         i -> tenant
             .call("Lease/LeaseGrant", "TTL: 3600 ID: " + (i + 1))
-            .thenCompose(
-                granted -> tenant.call("KV/Put", "key: 'l%d' lease: %d".formatted(i, i + 1))));
+            .thenCompose(granted -> tenant.call(
+                "KV/Put", String.format(Locale.ROOT, "key: 'l%d' lease: %d", i, i + 1))));
     check.at("leases");
     tenant.server.restart(Role.STORE.leastBytes());
     await()
@@ -418,7 +427,7 @@ final class StateLoads {
           .setEpoch(Wire.epoch(region.epoch()))
           .setTimeoutMs((int) TIMEOUT.toMillis())
           .getPrewriteBuilder()
-          .setTxnId(ByteString.copyFromUtf8("%016d".formatted(1)))
+          .setTxnId(ByteString.copyFromUtf8(String.format(Locale.ROOT, "%016d", 1)))
           .setStartRevision(start)
           .setTtlMs(20_000)
           .setPrimary(ByteString.copyFromUtf8("1/0" + "x".repeat(500)));
@@ -460,7 +469,7 @@ final class StateLoads {
 
   void regions() throws Exception {
     splitAt(longSplitKeys(48));
-    each(48, i -> tenant.call("KV/Put", "key: '%02dy'".formatted(i)));
+    each(48, i -> tenant.call("KV/Put", String.format(Locale.ROOT, "key: '%02dy'", i)));
     check.at("regions with long borders");
   }
 
@@ -468,7 +477,10 @@ final class StateLoads {
   void longBorders() throws Exception {
     String common = LONG.repeat(25);
     for (int i = 0; i < 200; i++) {
-      tenant.client.blocking().put(Bytes.utf8(common + "%03d".formatted(i)), Bytes.EMPTY);
+      tenant
+          .client
+          .blocking()
+          .put(Bytes.utf8(common + String.format(Locale.ROOT, "%03d", i)), Bytes.EMPTY);
     }
     await()
         .atMost(TIMEOUT)
@@ -513,7 +525,10 @@ final class StateLoads {
   /** Their deletion and their garbage collection must not hold them all at once. */
   void deletedLongKeys() throws Exception {
     for (int i = 0; i < 250; i++) {
-      tenant.client.blocking().put(Bytes.utf8("%03d".formatted(i) + LONG.repeat(20)), Bytes.EMPTY);
+      tenant
+          .client
+          .blocking()
+          .put(Bytes.utf8(String.format(Locale.ROOT, "%03d", i) + LONG.repeat(20)), Bytes.EMPTY);
     }
     tenant.client.blocking().deleteRange(KeyRange.ALL, DeleteOptions.DEFAULT);
     long last = tenant.client.blocking().put(Bytes.utf8("last"), Bytes.EMPTY).revision();
@@ -525,7 +540,8 @@ final class StateLoads {
   void longKeys() throws Exception {
     each(
         2_000,
-        i -> tenant.client.put(Bytes.utf8("%04d".formatted(i) + LONG.repeat(5)), Bytes.EMPTY));
+        i -> tenant.client.put(
+            Bytes.utf8(String.format(Locale.ROOT, "%04d", i) + LONG.repeat(5)), Bytes.EMPTY));
     tenant.server.restart(Role.STORE.leastBytes());
     await()
         .atMost(TIMEOUT)

@@ -12,6 +12,7 @@ import io.quorate.memory.MemoryBudget.Role;
 import io.quorate.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
@@ -169,8 +170,14 @@ class StateMemoryIT {
       long heap = now.heap() - before.heap();
       long direct = Math.max(0, now.direct() - before.direct());
       long charged = now.accounts() - before.accounts();
-      String growth = "%s, %s: heap %,d, direct %,d, accounts %,d"
-          .formatted(row, moment, heap, direct, charged);
+      String growth = String.format(
+          Locale.ROOT,
+          "%s, %s: heap %,d, direct %,d, accounts %,d",
+          row,
+          moment,
+          heap,
+          direct,
+          charged);
       System.out.println(
           growth + (Integer.getInteger("state.classes") == null ? "" : "\n" + now.details()));
       assertThat(heap + Math.max(0, direct - DIRECT_TOLERANCE))

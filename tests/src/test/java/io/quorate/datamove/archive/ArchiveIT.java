@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -109,7 +110,7 @@ class ArchiveIT {
   }
 
   private Bytes key(String prefix) {
-    return Bytes.utf8(prefix + String.format("k%02d", random.nextInt(80)));
+    return Bytes.utf8(prefix + String.format(Locale.ROOT, "k%02d", random.nextInt(80)));
   }
 
   private static NavigableMap<Bytes, KeyValue> state(

@@ -34,6 +34,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -62,7 +63,7 @@ class UnfinishedRestoreIT {
     List<KeyValue> kvs() {
       return IntStream.range(0, KEYS)
           .mapToObj(i -> new KeyValue(
-              Bytes.utf8("pods/%02d/%d".formatted(i, i % 4 == 0 ? revision : 0)),
+              Bytes.utf8(String.format(Locale.ROOT, "pods/%02d/%d", i, i % 4 == 0 ? revision : 0)),
               Bytes.utf8(Long.toString(revision).repeat(1 + i % 3 * 1_500)),
               revision - KEYS,
               revision - i,

@@ -66,6 +66,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -95,7 +96,7 @@ class MigrationIT {
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   private static ByteString key(int number) {
-    return ByteString.copyFromUtf8("registry/%05d".formatted(number));
+    return ByteString.copyFromUtf8(String.format(Locale.ROOT, "registry/%05d", number));
   }
 
   private static RequestOp put(ByteString key, String value, long lease) {

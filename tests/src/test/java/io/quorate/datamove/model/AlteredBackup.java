@@ -8,6 +8,7 @@ import io.quorate.model.Bytes;
 import io.quorate.proto.AuthRules;
 import io.quorate.proto.AuthUser;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -35,7 +36,8 @@ record AlteredBackup(Manifest manifest, AuthImage users, List<KeyValue> keys)
     List<Manifest.BackupLease> leases = lease == 0
         ? List.of()
         : List.of(new Manifest.BackupLease(lease, oneOf(random, 0, 600, 600, -1, Long.MAX_VALUE)));
-    String hash = "$2a$%02d$%s".formatted(oneOf(random, 0, 4, 12, 24, 31, 99), ".".repeat(53));
+    String hash = String.format(
+        Locale.ROOT, "$2a$%02d$%s", oneOf(random, 0, 4, 12, 24, 31, 99), ".".repeat(53));
     AuthImage users = AuthImage.of(AuthRules.newBuilder()
         .addUsers(AuthUser.newBuilder().setName(USER).setPasswordHash(hash))
         .build());

@@ -15,6 +15,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -99,7 +100,7 @@ final class Keyspace {
       return sum;
     }
     if (step instanceof Append append) {
-      Bytes key = append.prefix().concat(Bytes.utf8("%019d".formatted(revision)));
+      Bytes key = append.prefix().concat(Bytes.utf8(String.format(Locale.ROOT, "%019d", revision)));
       changes.put(key, successor(new Put(key, append.value(), 0, 0), before, revision));
       return key;
     }

@@ -13,6 +13,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -47,7 +48,7 @@ final class Requests {
 
   /** Returns a key. Keys ascend with their numbers; some are long, some binary. */
   static Bytes key(int number) {
-    Bytes plain = Bytes.utf8("k/%02d".formatted(number));
+    Bytes plain = Bytes.utf8(String.format(Locale.ROOT, "k/%02d", number));
     return switch (number % 10) {
       case 3 -> plain.concat(Bytes.wrap(new byte[] {0, -1, 0}));
       case 7 -> plain.concat(Bytes.utf8("x".repeat(300)));
@@ -69,7 +70,7 @@ final class Requests {
   }
 
   static Bytes quietKey(int number) {
-    return QUIET.start().concat(Bytes.utf8("%02d".formatted(number)));
+    return QUIET.start().concat(Bytes.utf8(String.format(Locale.ROOT, "%02d", number)));
   }
 
   /** Returns a read of one key, of changing keys, of quiet keys, or of both. */

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -347,7 +348,8 @@ final class Workload {
     Map<Bytes, Bytes> entries = new TreeMap<>();
     for (int i = large ? 4_200 : 1 + random.nextInt(50); i > 0; i--) {
       entries.put(
-          range.start().concat(Bytes.utf8("%0700d".formatted(i))), Bytes.utf8(i + ".".repeat(60)));
+          range.start().concat(Bytes.utf8(String.format(Locale.ROOT, "%0700d", i))),
+          Bytes.utf8(i + ".".repeat(60)));
     }
     history.imported.putAll(entries);
     history.log("import of " + entries.size() + " keys into " + range);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -127,8 +128,14 @@ class CostIT {
       rounds++;
       cost = cost.min(meter.measure(action, callers));
     }
-    String line = "%s with more %s: %s, baseline %s, rounds %d"
-        .formatted(workload.name(), data.growth, cost, baseline, rounds);
+    String line = String.format(
+        Locale.ROOT,
+        "%s with more %s: %s, baseline %s, rounds %d",
+        workload.name(),
+        data.growth,
+        cost,
+        baseline,
+        rounds);
     if (REPORT) {
       System.out.println(line + " " + workload.exceptions().getOrDefault(data.growth, ""));
     }

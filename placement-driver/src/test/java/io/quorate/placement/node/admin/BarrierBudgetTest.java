@@ -9,6 +9,7 @@ import io.quorate.placement.cluster.SetGcBarrier;
 import io.quorate.placement.history.GcBarrier;
 import io.quorate.proto.ChangeNamespaceRequest;
 import io.quorate.proto.NamespaceSettings;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class BarrierBudgetTest {
 
   /** Returns a barrier that is charged 500 bytes. */
   private static GcBarrier barrier(int number) {
-    return new GcBarrier("%0100d".formatted(number), "", 1_000, 60_000, 0, 0);
+    return new GcBarrier(String.format(Locale.ROOT, "%0100d", number), "", 1_000, 60_000, 0, 0);
   }
 
   /** Creates the next namespace, and returns how many barriers it gets. */

@@ -28,6 +28,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -206,7 +207,7 @@ final class TransactionWorld {
   static List<Bytes> keys() {
     List<Bytes> keys = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
-      keys.add(Bytes.utf8(String.format("k%02d", i)));
+      keys.add(Bytes.utf8(String.format(Locale.ROOT, "k%02d", i)));
     }
     return keys;
   }
