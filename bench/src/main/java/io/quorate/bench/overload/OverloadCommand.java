@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "overload",
     description = {
-      "Offers each kind of request at multiples of its capacity, beside a light client. Prints tab-separated rows.",
+      "Offers each kind of request at multiples of its capacity, while a light client runs. Prints tab-separated rows.",
       "Needs a cluster for this purpose that is split at the key m, and the output of bench light-client as input."
     },
     mixinStandardHelpOptions = true)

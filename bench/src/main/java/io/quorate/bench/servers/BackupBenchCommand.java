@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "backup",
     description = {
-      "Loads three servers, takes a backup and a snapshot beside a light client, restores the backup into three new servers, and compares every key.",
+      "Loads three servers, takes a backup and a snapshot while a light client runs, restores the backup into three new servers, and compares every key.",
       "The defaults need 45 GB in the temporary directory. Exits with 1 if a key differs or a request has failed."
     },
     mixinStandardHelpOptions = true)

@@ -166,7 +166,7 @@ public final class MigrateCommand implements Callable<Integer> {
               "this cluster has a part of the migration: the same command continues it"))
           .run();
       err.println("This cluster continues after revision " + last + " of etcd.");
-      err.println("To keep a way back, copy its changes into the old cluster:");
+      err.println("To be able to go back, copy its changes into the old cluster:");
       err.println("  quorate mirror --to-etcd " + from + " --from-revision " + last
           + (cluster.namespace().isEmpty() ? "" : " --namespace " + cluster.namespace()));
     } catch (InterruptedException e) {

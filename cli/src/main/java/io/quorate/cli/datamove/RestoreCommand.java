@@ -124,7 +124,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--replace",
       description =
-          "With --namespace: restore beside the namespace, then drop it and take its place.")
+          "With --namespace: restore into a new namespace, which then replaces the existing one.")
   private boolean replace;
 
   @Option(
