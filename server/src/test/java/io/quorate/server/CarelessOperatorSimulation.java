@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.placement.node.member.AdmissionRule.Refusal;
+import io.quorate.proto.RestorePlan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -67,7 +68,7 @@ class CarelessOperatorSimulation {
   void theManualRecoversFromEveryDisaster() {
     Set<String> reached = new TreeSet<>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES / 20; seed++) {
-      Disasters disasters = new Disasters(seed);
+      Disasters disasters = new Disasters(seed, /* oldRules= */ false);
       SimCluster cluster = disasters.cluster();
       for (int step = 0; step < DISASTERS && cluster.findings().isEmpty(); step++) {
         disasters.step();
@@ -100,6 +101,36 @@ class CarelessOperatorSimulation {
     Map<Finding, Long> firstSeeds = new EnumMap<>(Finding.class);
     for (long seed = 0; seed < 10_000 && !firstSeeds.keySet().containsAll(expected); seed++) {
       for (Finding finding : run(seed, /* oldRules= */ true).cluster().findings()) {
+        firstSeeds.putIfAbsent(finding, seed);
+      }
+    }
+
+    assertThat(firstSeeds.keySet()).as("first seeds: %s", firstSeeds).containsAll(expected);
+  }
+
+  /** The old rules make no plan, so this check needs a wrong one to fail. */
+  @Test
+  void aPlanThatRequiresNoLogLeavesTheNewestVolumeUnused() {
+    SimCluster cluster = new Disasters(0, /* oldRules= */ false).cluster();
+    assertThat(cluster.findings()).isEmpty();
+
+    cluster
+        .running()
+        .forEach(server -> cluster.onRestored(server.disk, RestorePlan.getDefaultInstance()));
+
+    assertThat(cluster.findings()).containsExactly(Finding.NEWEST_VOLUME_UNUSED);
+  }
+
+  /** Shows that the checks of restores can fail: the old rules compare no volumes. */
+  @Test
+  void disastersBreakTheOldRules() {
+    Set<Finding> expected =
+        EnumSet.of(Finding.ENTRY_REPLACED, Finding.REPLICAS_DIFFER, Finding.RECOVERY_BLOCKED);
+    Map<Finding, Long> firstSeeds = new EnumMap<>(Finding.class);
+    for (long seed = 0; seed < 1_000 && !firstSeeds.keySet().containsAll(expected); seed++) {
+      Disasters disasters = new Disasters(seed, /* oldRules= */ true);
+      disasters.step();
+      for (Finding finding : disasters.cluster().findings()) {
         firstSeeds.putIfAbsent(finding, seed);
       }
     }

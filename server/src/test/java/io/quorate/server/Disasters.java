@@ -39,9 +39,9 @@ final class Disasters {
   private final List<String> drained = new ArrayList<>();
   private String rebuild = "";
 
-  Disasters(long seed) {
+  Disasters(long seed, boolean oldRules) {
     random = new Random(new SplittableRandom(seed).nextLong());
-    cluster = new SimCluster(/* oldRules= */ false, random);
+    cluster = new SimCluster(oldRules, random);
     ADDRESSES
         .subList(0, random.nextBoolean() ? 1 : 3)
         .forEach(at -> group.put(group.size() + 1L, at));

@@ -1,6 +1,7 @@
 package io.quorate.soak.lease;
 
 import io.quorate.client.PutOptions;
+import io.quorate.client.PutResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.lease.LeaseStatus;
@@ -66,20 +67,25 @@ final class BigLease {
     return Waits.retry(() -> client.leases().grant(TTL_SECONDS).join().id(), timeout);
   }
 
+  /** Writes all keys, or throws: the checks would pass for a lease without keys. */
   private void fill(long lease) {
-    List<CompletableFuture<?>> puts = new ArrayList<>();
+    List<CompletableFuture<Boolean>> written = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       Bytes key = keys.bytes(i % keys.count())
           .concat(Bytes.utf8("/big/" + Long.toHexString(lease) + "/" + i));
-      puts.add(client
-          .put(key, Bytes.utf8("v"), PutOptions.DEFAULT.withLease(lease))
-          .handle((done, failure) -> failure == null && put(key)));
+      put.add(key);
+      written.add(write(key, lease).handle((done, failure) -> failure == null));
     }
-    puts.forEach(CompletableFuture::join);
+    for (int i = 0; i < KEYS; i++) {
+      Bytes key = put.get(i);
+      if (!written.get(i).join()) {
+        Waits.retry(() -> write(key, lease).join(), timeout);
+      }
+    }
   }
 
-  private synchronized boolean put(Bytes key) {
-    return put.add(key);
+  private CompletableFuture<PutResult> write(Bytes key, long lease) {
+    return client.put(key, Bytes.utf8("v"), PutOptions.DEFAULT.withLease(lease));
   }
 
   private void watchItEnd(long lease, CompletableFuture<Void> first, List<String> broken) {

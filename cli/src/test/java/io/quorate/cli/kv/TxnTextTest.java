@@ -64,7 +64,7 @@ class TxnTextTest {
         List.of("k = 0", "size(k) = 0", "version(k) = x", "version(k) ~ 1", "version(k) = 1 2")) {
       assertThatThrownBy(() -> when(wrong))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("'");
+          .hasMessageContaining("'" + wrong + "'");
     }
     for (String wrong : List.of(
         "",
@@ -75,7 +75,9 @@ class TxnTextTest {
         "del k --limit 1",
         "watch k",
         "put 'k v")) {
-      assertThatThrownBy(() -> then(wrong)).isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> then(wrong))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining(wrong.contains("'") ? wrong : "'" + wrong + "'");
     }
     assertThatThrownBy(() -> TxnText.of("\n\n\nput k v")).hasMessageContaining("three paragraphs");
   }

@@ -47,7 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Progress must be reported while writes continue. That holds on one condition: the slowest
  * watch reaches the fastest one before the hold of its events times out. A stream that is slower
- * than the writes first sends the backlog that it had at the request.
+ * than the writes first sends the backlog that it had at the request. Only a stream that has such a
+ * backlog gets further steps, in which no hold times out.
  */
 class EtcdWatchStreamSimulation {
   private static final int KEYS = 12;
@@ -57,6 +58,9 @@ class EtcdWatchStreamSimulation {
    * Further steps, with writes, in which even the slowest stream sends the backlog of the first.
    */
   private static final int STEPS_FOR_BACKLOG = 2 * STEPS;
+
+  /** A stream lags if a watch has yet to send so many writes: about a tenth of all. */
+  private static final int LAG_REVISIONS = 24;
 
   @TempDir
   Path directory;
@@ -165,9 +169,12 @@ class EtcdWatchStreamSimulation {
       for (int step = 0; step < STEPS; step++) {
         step();
       }
-      holdsTimeOut = false;
-      for (int step = 0; step < STEPS_FOR_BACKLOG && !progressOfAllWatches; step++) {
-        step();
+      if (watches.stream().anyMatch(this::lags)) {
+        // Such a stream reports progress only if events may wait for its slowest watch.
+        holdsTimeOut = false;
+        for (int step = 0; step < STEPS_FOR_BACKLOG && !progressOfAllWatches; step++) {
+          step();
+        }
       }
       assertThat(progressOfAllWatches)
           .as("Liveness of progress while writes continue")
@@ -182,10 +189,7 @@ class EtcdWatchStreamSimulation {
       for (ClientWatch watch : watches) {
         assertThat(watch.events)
             .as("CompleteOrderedOnce")
-            .isEqualTo(history.stream()
-                .filter(
-                    event -> event.revision() >= watch.start && watch.range.contains(event.key()))
-                .filter(event -> !watch.noDelete || event.type() == WatchEvent.Type.PUT)
+            .isEqualTo(expected(watch).stream()
                 .map(event -> event.revision() + " " + event.key().toUtf8())
                 .toList());
       }
@@ -199,6 +203,23 @@ class EtcdWatchStreamSimulation {
               memory.pool(Part.WATCHES).used(),
               memory.pool(Part.RANGES).used()))
           .containsOnly(0L);
+    }
+
+    private List<WatchEvent> expected(ClientWatch watch) {
+      return history.stream()
+          .filter(event -> event.revision() >= watch.start && watch.range.contains(event.key()))
+          .filter(event -> !watch.noDelete || event.type() == WatchEvent.Type.PUT)
+          .toList();
+    }
+
+    private boolean lags(ClientWatch watch) {
+      return watch.created
+          && expected(watch).stream()
+                  .skip(watch.events.size())
+                  .map(WatchEvent::revision)
+                  .distinct()
+                  .count()
+              > LAG_REVISIONS;
     }
 
     private void step() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs new seeds of all courses of the model test with paused threads, for
- * {@code -Dpauses.minutes}. Runs only if it is selected by name.
+ * {@code -Dpauses.minutes}, and at least one. Runs only if it is selected by name.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 class LateThreadsSoak {
@@ -21,9 +21,8 @@ class LateThreadsSoak {
   @Test
   void everyViewEqualsTheModel() throws Exception {
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("pauses.minutes", 60));
-    for (long seed = Long.getLong("seeds.from", System.currentTimeMillis());
-        System.nanoTime() - end < 0;
-        seed++) {
+    long seed = Long.getLong("seeds.from", System.currentTimeMillis());
+    do {
       Path files = directory.resolve(Long.toString(seed));
       for (ChurnScenario.Load load : ChurnScenario.Load.values()) {
         PausedRun.churn(
@@ -34,6 +33,7 @@ class LateThreadsSoak {
       }
       PausedRun.wholeModel(seed, files.resolve("whole"));
       Directories.delete(files);
-    }
+      seed++;
+    } while (System.nanoTime() - end < 0);
   }
 }
