@@ -95,6 +95,11 @@ final class StoreIdentityStore implements AutoCloseable {
     directory.writeIdentity(identity.encode().getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Records the cluster's feature level. Durable on return. Thread-safe. */
+  void recordLevel(long level) {
+    directory.recordLevel(level);
+  }
+
   @Override
   public void close() {
     directory.close();

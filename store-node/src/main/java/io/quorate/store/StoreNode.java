@@ -210,7 +210,7 @@ public final class StoreNode implements AutoCloseable {
     StoreMetrics.bind(metrics, engine, exchange, watches);
 
     RecoveryOrders recovery = recoveryOrders();
-    heartbeats = closeLater(heartbeatLoop(recovery));
+    heartbeats = closeLater(heartbeatLoop(recovery, directory));
     splits = closeLater(new SplitLoop(config.split(), engine, placement, heartbeats.busyRegions()));
     namespaces.loops().forEach(parts::push);
     commands = closeLater(commandLoop(recovery));
@@ -346,7 +346,7 @@ public final class StoreNode implements AutoCloseable {
         engine, () -> JoinClient.announce(placement, descriptor(identity)), health::fail);
   }
 
-  private HeartbeatLoop heartbeatLoop(RecoveryOrders recovery) {
+  private HeartbeatLoop heartbeatLoop(RecoveryOrders recovery, StoreIdentityStore directory) {
     return new HeartbeatLoop(
         config,
         identity,
@@ -364,6 +364,7 @@ public final class StoreNode implements AutoCloseable {
             .andThen(counters::addTo)
             .andThen(namespaces::addTo),
         processors,
+        directory::recordLevel,
         this::onHeartbeat,
         this::stopIfClusterKeyIsMissing);
   }

@@ -15,9 +15,14 @@ import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.PlacementServiceGrpc.PlacementServiceBlockingStub;
 import io.quorate.proto.StoreDescriptor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Feature level of a cluster whose processes all run this build. */
 class FeatureLevelIT {
@@ -34,6 +39,26 @@ class FeatureLevelIT {
             .setClientAddress("127.0.0.1:1")
             .setPeerAddress("127.0.0.1:2"))
         .build();
+  }
+
+  @Test
+  void everyDirectoryRecordsTheLevel(@TempDir Path directory) throws IOException {
+    try (EmbeddedCluster cluster =
+            EmbeddedCluster.builder().stores(1).pds(3).dataDir(directory).start();
+        Stream<Path> processes = Files.list(directory)) {
+      List<Path> identities = processes
+          .flatMap(data -> Stream.of(data.resolve("identity"), data.resolve("IDENTITY")))
+          .filter(Files::exists)
+          .toList();
+      assertThat(identities).hasSize(4);
+      String record = "format=2 (feature level " + Protocol.FEATURE_LEVEL_MAX + ")";
+      for (Path identity : identities) {
+        await().atMost(TIMEOUT).until(() -> Files.readAllLines(identity).contains(record));
+      }
+      cluster.stopStore(1);
+      cluster.startStore(1);
+      cluster.awaitReady(TIMEOUT);
+    }
   }
 
   @Test

@@ -320,6 +320,7 @@ final class PlacementNodeAssembly {
   private ReplicatedLog<ProposalResult> startGroup(
       MemberIdentityStore identity, RaftHost host, RaftDatabase db) {
     seedOnce(identity, host, db);
+    machine.recordLevelsBy(identity::recordLevel);
     LogPosition required = restore().getPlacementRequiredLog();
     host.recovery().setRequiredLog(GROUP, required.getTerm(), required.getIndex());
     if (identity.identity().joining()) {

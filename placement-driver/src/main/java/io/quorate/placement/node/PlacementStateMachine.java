@@ -2,6 +2,7 @@ package io.quorate.placement.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
+import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.PlacementRecord;
@@ -18,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +43,18 @@ public final class PlacementStateMachine implements StateMachine<ProposalResult>
   }
 
   private volatile ClusterImage image = ClusterImage.EMPTY;
+  private volatile LongConsumer recordLevel = level -> {};
 
   @GuardedBy("this")
   private @Nullable Listener listener;
   /** Term in which this member was reported as the leader; 0 if none. */
   @GuardedBy("this")
   private long leading;
+
+  /** Sets what stores each new feature level before it takes effect. Precedes the first entry. */
+  void recordLevelsBy(LongConsumer directory) {
+    recordLevel = directory;
+  }
 
   /** Sets the listener and reports the current state to it. */
   public synchronized void attach(Listener attached) {
@@ -73,11 +81,25 @@ public final class PlacementStateMachine implements StateMachine<ProposalResult>
     List<ProposalResult> proposalResults = new ArrayList<>(entries.size());
     for (LogEntry entry : entries) {
       ReplayResult replayResult = now.with(PlacementCodec.decode(entry.data()));
-      now = replayResult.image();
+      now = admitLevel(now, replayResult.image());
       proposalResults.add(replayResult.proposalResult());
     }
     publish(before, now);
     return proposalResults;
+  }
+
+  /** A member must not continue at a level whose records it may be unable to read. */
+  private ClusterImage admitLevel(ClusterImage before, ClusterImage now) {
+    long level = now.featureLevel();
+    if (level != before.featureLevel()) {
+      recordLevel.accept(level);
+      if (level > Protocol.FEATURE_LEVEL_MAX) {
+        throw new IllegalStateException("the cluster has feature level " + level
+            + ", this PD supports " + Protocol.FEATURE_LEVEL_MAX
+            + ": start it with the version that the others run");
+      }
+    }
+    return now;
   }
 
   private void publish(ClusterImage before, ClusterImage now) {
@@ -110,7 +132,7 @@ public final class PlacementStateMachine implements StateMachine<ProposalResult>
 
   @Override
   public void load(InputStream in) throws IOException {
-    publish(image, PlacementCodec.decodeImage(in.readAllBytes()));
+    publish(image, admitLevel(image, PlacementCodec.decodeImage(in.readAllBytes())));
   }
 
   @Override

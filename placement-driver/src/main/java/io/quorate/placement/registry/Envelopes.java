@@ -75,25 +75,30 @@ public final class Envelopes {
   public static Optional<PlacementError> refusalOfStore(Envelope envelope, ClusterImage image) {
     StoreDescriptor known = image.stores().get(new StoreId(envelope.getFromStore()));
     if (known == null) {
-      return error(
-          PlacementError.Code.UNKNOWN_STORE,
+      return unknownStore(
+          /* retired= */ false,
           "store " + envelope.getFromStore()
               + " has not joined this cluster: check --pd, or join with a new --data-dir");
     }
     if (known.incarnation() != envelope.getFromIncarnation()) {
-      return error(
-          PlacementError.Code.UNKNOWN_STORE,
+      return unknownStore(
+          /* retired= */ false,
           "store " + known.id()
               + " joined with another incarnation: its data directory was replaced or copied. "
               + Advice.NEW_DIRECTORY);
     }
     if (known.state() == StoreDescriptor.State.RETIRED) {
-      return error(
-          PlacementError.Code.UNKNOWN_STORE,
+      return unknownStore(
+          /* retired= */ true,
           "store " + known.id() + " is retired, and can only join as a new store. "
               + Advice.NEW_DIRECTORY);
     }
     return Optional.empty();
+  }
+
+  private static Optional<PlacementError> unknownStore(boolean retired, String message) {
+    return error(PlacementError.Code.UNKNOWN_STORE, message)
+        .map(error -> error.toBuilder().setRetired(retired).build());
   }
 
   private static Optional<PlacementError> error(PlacementError.Code code, String message) {

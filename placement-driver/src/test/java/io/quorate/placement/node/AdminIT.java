@@ -232,6 +232,7 @@ class AdminIT {
     caller.heartbeat(3, 103, List.of());
     await().atMost(TIMEOUT).until(() -> state(3) == StoreDescriptor.State.RETIRED);
     assertThat(caller.heartbeat(3, 103, List.of()).getError().getMessage()).contains("is retired");
+    assertThat(caller.heartbeat(3, 103, List.of()).getError().getRetired()).isTrue();
   }
 
   /** A new leader has no ids for replicas yet. */

@@ -1,5 +1,8 @@
 package io.quorate.raft.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
 import io.quorate.file.DurableFile;
 import io.quorate.file.FileStatus;
@@ -11,21 +14,27 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data directory of one process: a lock against a second process, and an identity file that is
- * replaced atomically. Blocks on disk I/O. Not thread-safe.
+ * replaced atomically. That file also records the highest feature level at which the directory was
+ * used. Blocks on disk I/O. Thread-safe.
  *
  * @hidden
  */
 @Internal
 public final class DataDirectory implements AutoCloseable {
   private static final String LOCK = "LOCK";
+
+  /** The names of the identity files of a store and of a PD. */
+  private static final List<String> IDENTITIES = List.of("identity", "IDENTITY");
 
   /** Exists in the root directory of many file systems. */
   private static final String LOST_AND_FOUND = "lost+found";
@@ -34,6 +43,10 @@ public final class DataDirectory implements AutoCloseable {
   private final Path identityFile;
   private final FileChannel lockChannel;
   private final FileLock lock;
+
+  /** The last level that {@link #recordLevel} has found or written. */
+  @GuardedBy("this")
+  private long recorded;
 
   private DataDirectory(Path path, Path identityFile, FileChannel lockChannel, FileLock lock) {
     this.path = path;
@@ -48,7 +61,8 @@ public final class DataDirectory implements AutoCloseable {
    * @param identityName name of the identity file; if it does not exist, the directory must be
    *     empty
    * @param owner type of the process, such as {@code PD}, for the error message
-   * @throws RefusedException if another process uses the directory, or if it contains other data
+   * @throws RefusedException if another process uses the directory, or if it contains other data,
+   *     or data of a feature level that this build does not support
    */
   public static DataDirectory open(Path path, String identityName, String owner) {
     return open(path, identityName, owner, "--data-dir");
@@ -64,7 +78,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       DurableFile.createDirectories(path);
       Path identityFile = path.resolve(identityName);
-      if (!FileStatus.exists(identityFile)) {
+      if (read(identityFile).isEmpty()) {
         requireEmpty(path, identityName, owner, option);
       }
       channel =
@@ -92,6 +106,23 @@ public final class DataDirectory implements AutoCloseable {
     RefusedException(String message) {
       super(message, null, false, false);
     }
+  }
+
+  /**
+   * Checks the feature level of a directory that is only read.
+   *
+   * @throws RefusedException if this build does not support it
+   */
+  static void requireSupportedLevel(Path path) throws IOException {
+    for (String name : IDENTITIES) {
+      read(path.resolve(name));
+    }
+  }
+
+  private static Optional<LevelledIdentity> read(Path file) throws IOException {
+    return FileStatus.exists(file)
+        ? Optional.of(LevelledIdentity.decode(Files.readAllBytes(file), file))
+        : Optional.empty();
   }
 
   private static void requireEmpty(Path path, String identityName, String owner, String option)
@@ -157,18 +188,38 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Returns the content of the identity file; empty if it does not exist. */
   public Optional<byte[]> readIdentity() throws IOException {
-    return FileStatus.exists(identityFile)
-        ? Optional.of(Files.readAllBytes(identityFile))
-        : Optional.empty();
+    return read(identityFile).map(stored -> stored.text().getBytes(ISO_8859_1));
   }
 
   /**
    * Replaces the identity file. After a crash it has either the old or the new content. The change
    * is durable when the method returns.
    */
-  public void writeIdentity(byte[] content) {
+  public synchronized void writeIdentity(byte[] content) {
     try {
-      DurableFile.replace(identityFile, content);
+      long level = read(identityFile).map(LevelledIdentity::level).orElse(0L);
+      DurableFile.replace(
+          identityFile, new LevelledIdentity(new String(content, ISO_8859_1), level).encode());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Records a feature level of the cluster, unless the directory has a higher one. The identity
+   * must exist. The record is durable when the method returns; only then may the level be used.
+   */
+  public synchronized void recordLevel(long level) {
+    if (level <= recorded) {
+      return;
+    }
+    try {
+      LevelledIdentity stored =
+          read(identityFile).orElseThrow(() -> new NoSuchFileException(identityFile.toString()));
+      if (level > stored.level()) {
+        DurableFile.replace(identityFile, new LevelledIdentity(stored.text(), level).encode());
+      }
+      recorded = Math.max(level, stored.level());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -115,6 +115,7 @@ public final class DatabaseReader implements AutoCloseable {
             + " contains no readable database: name the --data-dir of a store or placement driver");
       }
       lock(dataDirectory, opened);
+      requireSupportedLevel(dataDirectory);
       DatabaseReader reader = openDatabase(directory, opened);
       Path log = directory.resolve(SegmentStore.DIRECTORY);
       if (FileStatus.isDirectory(log)) {
@@ -153,6 +154,14 @@ public final class DatabaseReader implements AutoCloseable {
     if (!locked) {
       throw new IllegalStateException(
           "data directory " + dataDirectory + " is in use: stop its process first");
+    }
+  }
+
+  private static void requireSupportedLevel(Path dataDirectory) throws IOException {
+    try {
+      DataDirectory.requireSupportedLevel(dataDirectory);
+    } catch (DataDirectory.RefusedException e) {
+      throw new IllegalStateException(e.getMessage(), e);
     }
   }
 

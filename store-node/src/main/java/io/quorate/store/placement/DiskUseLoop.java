@@ -6,6 +6,7 @@ import io.quorate.raft.storage.DiskUse;
 import io.quorate.region.engine.StoreEngine;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 
 /**
  * Does the disk I/O that goes with heartbeats: measures the database, and begins with new formats
@@ -18,13 +19,15 @@ final class DiskUseLoop implements AutoCloseable {
   private static final int CLOSE_SECONDS = 10;
 
   private final StoreEngine engine;
+  private final LongConsumer recordLevel;
   private final TaskScheduler thread;
   private final TaskScheduler.Task measurement;
 
   private volatile DiskUse use = new DiskUse(0, 0);
   private volatile long featureLevel;
 
-  DiskUseLoop(StoreId store, StoreEngine engine) {
+  DiskUseLoop(StoreId store, StoreEngine engine, LongConsumer recordLevel) {
+    this.recordLevel = recordLevel;
     this.engine = engine;
     this.thread = new TaskScheduler("store-" + store + "-disk");
     this.measurement =
@@ -51,7 +54,9 @@ final class DiskUseLoop implements AutoCloseable {
 
   private void run() throws IOException {
     use = engine.database().diskUse();
-    engine.useFormatsOf(featureLevel);
+    long level = featureLevel;
+    recordLevel.accept(level);
+    engine.useFormatsOf(level);
   }
 
   @Override

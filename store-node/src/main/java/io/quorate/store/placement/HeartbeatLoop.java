@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +111,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
 
   /**
    * @param latencies adds the latencies of proposals and requests
+   * @param recordLevel stores the cluster's feature level in the data directory; may block
    * @param onResponse receives each response without error; must not block
    * @param onAuthFailure receives PD's message when it does not accept this store's authentication;
    *     must not block
@@ -123,6 +125,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       RecoveryOrders recovery,
       Consumer<StoreStats.Builder> latencies,
       IdleProcessors processors,
+      LongConsumer recordLevel,
       Consumer<HeartbeatResponse> onResponse,
       Consumer<String> onAuthFailure) {
     this.config = config;
@@ -133,7 +136,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.recovery = recovery;
     this.processors = processors;
     this.latencies = latencies;
-    this.disk = new DiskUseLoop(self.store(), engine);
+    this.disk = new DiskUseLoop(self.store(), engine, recordLevel);
     this.onResponse = onResponse;
     this.onAuthFailure = onAuthFailure;
     this.clock = new ClockComparison(config.key(), System::currentTimeMillis);
@@ -214,8 +217,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     full = true;
     boolean first = !error.equals(lastRejection);
     lastRejection = error;
-    // PD has one code for unknown and retired stores. Only an unknown one can register again.
-    if (error.getMessage().startsWith("store " + self.store() + " is retired")) {
+    // Only an unknown store can register again.
+    if (isRetired(error)) {
       if (first) {
         LOG.info("store is retired, and holds no more replicas: store={}", self.store());
       }
@@ -225,6 +228,13 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       LOG.error("PD rejected a heartbeat: store={} cause={}", self.store(), error.getMessage());
     }
     recovery.refused(error);
+  }
+
+  private boolean isRetired(PlacementError error) {
+    // A PD of release 0.8 or older says it only by this text.
+    return error.hasRetired()
+        ? error.getRetired()
+        : error.getMessage().startsWith("store " + self.store() + " is retired");
   }
 
   @Override

@@ -216,8 +216,14 @@ public final class FeatureLevelHost {
         .thenAccept(response -> onReport(member, response.getEnvelope()))
         .exceptionally(failure -> {
           LOG.debug("a placement driver did not report its feature level: pd={}", member, failure);
+          onSilence(member);
           return null;
         });
+  }
+
+  /** A member that has stopped may return with an older build, and would miss the new level. */
+  private synchronized void onSilence(long member) {
+    members.remove(member);
   }
 
   private synchronized void onReport(long member, Envelope envelope) {

@@ -145,6 +145,11 @@ public final class MemberIdentityStore implements AutoCloseable {
     identity = changed;
   }
 
+  /** Records the cluster's feature level. The record is durable when the method returns. */
+  public void recordLevel(long level) {
+    directory.recordLevel(level);
+  }
+
   /**
    * Opens the member's database, or creates it for a new member.
    *
