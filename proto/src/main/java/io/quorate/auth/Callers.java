@@ -60,8 +60,7 @@ public final class Callers {
   private static final long MILLIS = 1000;
 
   private static final String MEMBERS = PlacementServiceGrpc.getMembersMethod().getFullMethodName();
-  private static final Status NO_CLIENT = Status.UNAUTHENTICATED.withDescription(
-      "the certificate is valid only for cluster processes: use one of --trusted-ca-file, or start this process with the cluster's --cluster-key");
+  private static final Status NO_CLIENT = ProcessRefusal.NOT_A_CLIENT.status();
 
   private Callers() {}
 

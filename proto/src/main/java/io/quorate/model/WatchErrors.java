@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import io.quorate.api.Internal;
+import io.quorate.proto.RegionError;
 
 /**
  * Tells a store's lack of memory for a watch from other reasons for which it is busy. Stateless.
@@ -9,23 +10,35 @@ import io.quorate.api.Internal;
  */
 @Internal
 public final class WatchErrors {
-  /** Part of the protocol: stores of release 0.6 say it only by this text. */
+  /** Part of the protocol: release 0.8 and older send and read only this text. */
   public static final String NO_MEMORY = "the memory for watches is in use";
 
   private static final int RETRY_MILLIS = 1000;
 
   private WatchErrors() {}
 
+  /** Returns the error that ends a watch for which the store has no memory. */
   public static RegionError noMemory(String detail) {
-    return new RegionError.ServerBusy(RETRY_MILLIS, NO_MEMORY + ": " + detail);
+    return busy(NO_MEMORY + ": " + detail, /* noMemory= */ true);
   }
 
   /** Does not count as a lack of memory, so that the watch outlasts an older one that fails. */
   public static RegionError preempted() {
-    return new RegionError.ServerBusy(RETRY_MILLIS, "an older watch needs the memory");
+    return busy("an older watch needs the memory", /* noMemory= */ false);
+  }
+
+  private static RegionError busy(String message, boolean noMemory) {
+    return RegionError.newBuilder()
+        .setMessage(message)
+        .setServerBusy(RegionError.ServerBusy.newBuilder()
+            .setRetryAfterMs(RETRY_MILLIS)
+            .setNoWatchMemory(noMemory))
+        .build();
   }
 
   public static boolean isNoMemory(RegionError error) {
-    return error instanceof RegionError.ServerBusy && error.message().contains(NO_MEMORY);
+    return error.getServerBusy().hasNoWatchMemory()
+        ? error.getServerBusy().getNoWatchMemory()
+        : error.hasServerBusy() && error.getMessage().contains(NO_MEMORY);
   }
 }

@@ -31,9 +31,9 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
   sealed interface Step {
     record Start() implements Step {}
 
-    record Wait(String reason) implements Step {
-      boolean isForOtherHistory() {
-        return reason.startsWith(OTHER_HISTORY);
+    record Wait(String reason, boolean isForOtherHistory) implements Step {
+      Wait(String reason) {
+        this(reason, /* isForOtherHistory= */ false);
       }
     }
 
@@ -141,12 +141,14 @@ record RestartRule(ServerDescription own, Map<Long, String> group) {
         .anyMatch(other -> RestoreRule.isLive(other) || other.getRestore().getRegistering());
     return voters > group.size() / 2 && !rivalVotes
         ? Optional.empty()
-        : Optional.of(new Step.Wait(OTHER_HISTORY
-            + rivals.stream()
-                .map(other -> other.getClaim().getName())
-                .distinct()
-                .sorted()
-                .toList()));
+        : Optional.of(new Step.Wait(
+            OTHER_HISTORY
+                + rivals.stream()
+                    .map(other -> other.getClaim().getName())
+                    .distinct()
+                    .sorted()
+                    .toList(),
+            /* isForOtherHistory= */ true));
   }
 
   /** An older copy has a history of its own as soon as it has a leader. */

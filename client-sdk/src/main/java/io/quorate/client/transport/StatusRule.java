@@ -3,6 +3,7 @@ package io.quorate.client.transport;
 import io.grpc.Status;
 import io.quorate.api.Internal;
 import io.quorate.auth.AuthError;
+import io.quorate.auth.ProcessRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +41,13 @@ public final class StatusRule {
 
   /**
    * Returns whether a message refuses the client's user, namespace or cluster key. An expired token
-   * is renewed and a suspended namespace is resumed, so neither counts.
+   * is renewed and a suspended namespace is resumed, so neither counts. Nor does a server that
+   * lacks the key itself: another one may have it.
    */
   public static boolean refusesIdentity(@Nullable String message) {
-    return message != null
-        && (message.contains("--cluster-key")
-            || AuthError.ofLogin(message)
-                .filter(error -> error != AuthError.NAMESPACE_SUSPENDED)
-                .isPresent());
+    return ProcessRefusal.isIn(message)
+        || AuthError.ofLogin(message)
+            .filter(error -> error != AuthError.NAMESPACE_SUSPENDED)
+            .isPresent();
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
+import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.WatchErrors;
 import io.quorate.model.Wire;
@@ -162,6 +163,8 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     lastReceivedNanos = System.nanoTime();
     if (WatchSession.isFinal(response)) {
       session.refused(response.getRefused());
+    } else if (WatchErrors.isNoMemory(response.getMoved())) {
+      onNoMemory(Wire.error(response.getMoved()));
     } else if (response.getEndCase() != WatchResponse.EndCase.END_NOT_SET) {
       failed(WatchSession.failure(response));
     } else {
@@ -208,6 +211,19 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   public void broken(Failure failure) {
     if (phase == Phase.LISTENING) {
       failed(failure);
+    }
+  }
+
+  @Override
+  public void onNoMemory(RegionError error) {
+    if (phase != Phase.LISTENING) {
+      return;
+    }
+    if (++refusals < session.refusalsMax()) {
+      failed(new Failure.Answered(error));
+    } else {
+      seek();
+      session.endWithoutMemory(error.message());
     }
   }
 
@@ -324,16 +340,15 @@ final class RegionWatch implements WatchStream.ResponseHandler {
 
   // ------------------------------------------------------------------ Retry
 
-  private void failed(Failure failure) {
+  private void seek() {
     forgetStream();
     phase = Phase.SEEKING;
-    int ownGeneration = ++generation;
-    if (failure instanceof Failure.Answered refusal
-        && WatchErrors.isNoMemory(refusal.error())
-        && ++refusals >= session.refusalsMax()) {
-      session.endWithoutMemory(refusal.error().message());
-      return;
-    }
+    generation++;
+  }
+
+  private void failed(Failure failure) {
+    seek();
+    int ownGeneration = generation;
     learn(failure);
     failures++;
     Decision decision = client

@@ -10,8 +10,10 @@ import io.quorate.client.retry.Failure;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.client.transport.StatusRule;
 import io.quorate.memory.ShrinkingMap;
+import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.WatchErrors;
+import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.GroupProgress;
 import io.quorate.proto.RefusalCode;
@@ -42,6 +44,9 @@ final class WatchStream {
     void onGroupResolved(Group group, long revision);
 
     void broken(Failure failure);
+
+    /** The store has no memory for the watch. */
+    void onNoMemory(RegionError error);
 
     /** The stream has ended with a status that every retry would receive. */
     void onRefused(RefusedException refusal);
@@ -265,11 +270,14 @@ final class WatchStream {
       afterMessage.run();
       return;
     }
-    // A store that has no room for the stream has none for its watches.
-    Failure failure = status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-        ? new Failure.Answered(WatchErrors.noMemory(message))
-        : new Failure.Broken(/* sent= */ true, message);
-    handlers.forEach(responseHandler -> responseHandler.broken(failure));
+    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+      // A store that has no room for the stream has none for its watches.
+      RegionError error = Wire.error(WatchErrors.noMemory(message));
+      handlers.forEach(responseHandler -> responseHandler.onNoMemory(error));
+    } else {
+      Failure failure = new Failure.Broken(/* sent= */ true, message);
+      handlers.forEach(responseHandler -> responseHandler.broken(failure));
+    }
     afterMessage.run();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.quorate.auth.AuthError;
+import io.quorate.auth.ProcessRefusal;
 import org.junit.jupiter.api.Test;
 
 class StatusRuleTest {
@@ -23,7 +24,21 @@ class StatusRuleTest {
         .isTrue();
     assertThat(StatusRule.canRetry(login.withDescription(AuthError.AUTH_FAILED.text())))
         .isFalse();
-    assertThat(StatusRule.canRetry(login.withDescription("start with the cluster's --cluster-key")))
+  }
+
+  @Test
+  void onlyTheCallersLackOfTheClusterKeyIsPermanent() {
+    assertThat(ProcessRefusal.values()).noneMatch(each -> StatusRule.canRetry(each.status()));
+    assertThat(StatusRule.refusesIdentity("store 1: in other words [NOT_A_PROCESS]"))
+        .isTrue();
+    assertThat(
+            StatusRule.refusesIdentity(
+                "only cluster processes may send this request: start this process with the cluster's --cluster-key"))
+        .as("a server of release 0.8")
+        .isTrue();
+    assertThat(
+            StatusRule.refusesIdentity(
+                "authentication is enabled, but this placement driver has no key: start it with --cluster-key"))
         .isFalse();
   }
 }

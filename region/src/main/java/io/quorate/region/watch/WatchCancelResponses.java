@@ -24,7 +24,11 @@ final class WatchCancelResponses {
                 .toList(),
             mismatch.message())
         : where;
-    return to(watcher).setMoved(Wire.error(own)).build();
+    return moved(watcher, Wire.error(own));
+  }
+
+  static WatchResponse moved(WatchSpec watcher, io.quorate.proto.RegionError where) {
+    return to(watcher).setMoved(where).build();
   }
 
   /** The same for many watches. Their responses share one copy of the error. */

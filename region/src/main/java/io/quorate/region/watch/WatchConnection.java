@@ -115,11 +115,11 @@ public final class WatchConnection {
   }
 
   private void sendNoMemory(WatchSpec spec, long rank, String detail) {
-    RegionError error = WatchErrors.noMemory(detail);
+    var error = WatchErrors.noMemory(detail);
     // A client without ranks would keep its other regions while it retries this one for ever.
     sendFinal(
         rank == 0 && groups.isMember(spec.id())
-            ? refused(spec.id(), RefusalCode.NO_SPACE, error.message())
+            ? refused(spec.id(), RefusalCode.NO_SPACE, error.getMessage())
             : WatchCancelResponses.moved(spec, error));
   }
 

@@ -7,6 +7,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.auth.ProcessRefusal;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.trace.RequestTracer;
 import io.quorate.trace.TracingInterceptor;
@@ -16,8 +17,7 @@ import java.util.Optional;
 
 /** Creates the authentication interceptors of the ports, if the cluster has a key. Stateless. */
 public final class AuthInterceptors {
-  private static final Status NOT_OF_THE_CLUSTER = Status.UNAUTHENTICATED.withDescription(
-      "only cluster processes may send this request: start this process with the cluster's --cluster-key");
+  private static final Status NOT_OF_THE_CLUSTER = ProcessRefusal.NOT_A_PROCESS.status();
 
   private AuthInterceptors() {}
 

@@ -17,6 +17,7 @@ import io.quorate.auth.AuthImage;
 import io.quorate.auth.Callers;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.auth.ProcessRefusal;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ClusterImage;
@@ -89,8 +90,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
 
   private static final Status NO_KEY = Status.UNAVAILABLE.withDescription(
       "authentication is enabled, but this placement driver has no key: start it with --cluster-key");
-  private static final Status NOT_OF_THE_CLUSTER = Status.UNAUTHENTICATED.withDescription(
-      "only cluster processes may send this request: start this process with the cluster's --cluster-key");
+  private static final Status NOT_OF_THE_CLUSTER = ProcessRefusal.NOT_A_PROCESS.status();
 
   private static final Context.Key<SocketAddress> ADDRESS = Context.key("quorate-caller-address");
 

@@ -1,0 +1,28 @@
+package io.quorate.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.proto.RegionError;
+import org.junit.jupiter.api.Test;
+
+class WatchErrorsTest {
+  private static boolean isNoMemory(RegionError error, String message) {
+    return WatchErrors.isNoMemory(error.toBuilder().setMessage(message).build());
+  }
+
+  @Test
+  void theCodeDecides() {
+    assertThat(isNoMemory(WatchErrors.noMemory("detail"), "other words")).isTrue();
+    assertThat(isNoMemory(WatchErrors.preempted(), WatchErrors.NO_MEMORY)).isFalse();
+  }
+
+  @Test
+  void olderStoresAreUnderstoodByTheirText() {
+    RegionError older = RegionError.newBuilder()
+        .setServerBusy(RegionError.ServerBusy.getDefaultInstance())
+        .build();
+    assertThat(isNoMemory(older, "the memory for watches is in use: close watches"))
+        .isTrue();
+    assertThat(isNoMemory(older, "an older watch needs the memory")).isFalse();
+  }
+}
