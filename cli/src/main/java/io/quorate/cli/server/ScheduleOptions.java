@@ -33,13 +33,12 @@ public final class ScheduleOptions {
       run.addOption(OptionSpec.builder("--" + setting.key())
           .type(String.class)
           .paramLabel(setting.kind().placeholder())
-          .defaultValue(setting.byDefault())
           .description((setting.description() + " Default: " + byDefault + ".").replace("%", "%%"))
           .build());
     }
   }
 
-  /** Returns the values from the command line and the file. */
+  /** Returns the values from the command line and the file. Other settings stay unset. */
   static ScheduleConfig limits(CommandSpec run) {
     Map<String, String> given = new HashMap<>();
     for (Setting setting : Setting.values()) {

@@ -180,12 +180,14 @@ final class StoreOptions {
   private SplitLimits splitLimits() {
     SplitLimits defaults = SplitLimits.defaults();
     long bytes = Objects.requireNonNullElse(splitBytes, defaults.bytes());
-    long maxBytes = splitBytes == null && splitKeys == null ? defaults.maxBytes() : bytes;
+    boolean given = splitBytes != null || splitKeys != null;
+    long maxBytes = given ? bytes : defaults.maxBytes();
     return new SplitLimits(
         bytes,
         Objects.requireNonNullElse(splitKeys, defaults.keys()),
         splitLoad,
         splitLoadBytes,
-        Objects.requireNonNullElse(maxSplitBytes, maxBytes));
+        Objects.requireNonNullElse(maxSplitBytes, maxBytes),
+        given);
   }
 }

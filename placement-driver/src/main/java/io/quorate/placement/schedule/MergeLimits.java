@@ -51,8 +51,7 @@ record MergeLimits(long bytes, long keys, double requestRate, double byteRate) {
   /** @param raisedSplit replaces the usual limit of splits if it is higher */
   private static long limit(ScheduleConfig config, Setting setting, long split, long raisedSplit) {
     long belowSplit = Math.max(1, Math.max(split, raisedSplit) / 4 * 3);
-    boolean isDefault = config.bytes(setting) == ScheduleConfig.defaults().bytes(setting);
-    return raisedSplit > split && isDefault
+    return raisedSplit > split && !config.isGiven(setting)
         ? belowSplit
         : Math.min(config.bytes(setting), belowSplit);
   }

@@ -18,6 +18,7 @@ public final class ScheduleConfig {
       Map.of("", 1L, "b", 1L, "kib", 1L << 10, "mib", 1L << 20, "gib", 1L << 30);
   private static final ScheduleConfig DEFAULTS = new ScheduleConfig(Map.of());
 
+  private final Map<Setting, String> given = new EnumMap<>(Setting.class);
   private final Map<Setting, String> texts;
   private final Map<Setting, Double> numbers = new EnumMap<>(Setting.class);
   private final Map<Setting, List<String>> names = new EnumMap<>(Setting.class);
@@ -27,6 +28,9 @@ public final class ScheduleConfig {
     for (Setting setting : Setting.values()) {
       String text = given.getOrDefault(setting, setting.byDefault()).strip();
       all.put(setting, text);
+      if (given.containsKey(setting)) {
+        this.given.put(setting, text);
+      }
       read(setting, text);
     }
     texts = Map.copyOf(all);
@@ -42,14 +46,14 @@ public final class ScheduleConfig {
    * one-line message if the value is invalid.
    */
   public ScheduleConfig with(Setting setting, String text) {
-    Map<Setting, String> changed = new EnumMap<>(texts);
+    Map<Setting, String> changed = new EnumMap<>(given);
     changed.put(setting, text);
     return new ScheduleConfig(changed);
   }
 
   /** Returns a copy with these settings, given by their keys. Other settings keep their values. */
   public ScheduleConfig with(Map<String, String> byKey) {
-    Map<Setting, String> changed = new EnumMap<>(texts);
+    Map<Setting, String> changed = new EnumMap<>(given);
     byKey.forEach((key, text) -> changed.put(
         Setting.named(key)
             .orElseThrow(() -> new IllegalArgumentException("no setting is named '" + key + "'")),
@@ -158,6 +162,11 @@ public final class ScheduleConfig {
 
   public PreferredZones preferredZones() {
     return PreferredZones.parse(names(Setting.PREFERRED_ZONE));
+  }
+
+  /** Returns whether the user has set a value, even if it equals the default. */
+  boolean isGiven(Setting setting) {
+    return given.containsKey(setting);
   }
 
   /** Returns the original text of the value. */

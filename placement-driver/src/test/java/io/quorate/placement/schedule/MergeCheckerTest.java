@@ -81,6 +81,10 @@ class MergeCheckerTest {
     assertThat(merges(DEFAULTS, STORE)).isTrue();
     assertThat(merges(DEFAULTS, STORE, earlierRelease)).isFalse();
     assertThat(merges(userLimit, STORE)).isFalse();
+    assertThat(merges(DEFAULTS.with(Setting.MAX_MERGE_REGION_SIZE, "54MiB"), STORE))
+        .as("a given value that equals the default")
+        .isFalse();
+    assertThat(merges(DEFAULTS.with(Setting.MAX_REPLICAS, "3"), STORE)).isTrue();
     cluster.store(4, Map.of());
     assertThat(merges(DEFAULTS, STORE)).isFalse();
   }

@@ -15,14 +15,21 @@ import java.util.Map;
  * @param loadBytes bytes read and written per second, over several seconds
  * @param maxBytes size up to which {@code bytes} grows with the cluster
  *     ({@code region-max-split-size})
+ * @param given whether the user has set {@code bytes} or {@code keys}
  */
-public record SplitLimits(long bytes, long keys, long loadRequests, long loadBytes, long maxBytes) {
+public record SplitLimits(
+    long bytes, long keys, long loadRequests, long loadBytes, long maxBytes, boolean given) {
   private static final long MIN_BYTES = 1024;
   private static final long MIN_KEYS = 2;
 
   /** Creates limits that do not grow. */
   public SplitLimits(long bytes, long keys, long loadRequests, long loadBytes) {
     this(bytes, keys, loadRequests, loadBytes, bytes);
+  }
+
+  /** Creates limits that the user has set. */
+  public SplitLimits(long bytes, long keys, long loadRequests, long loadBytes, long maxBytes) {
+    this(bytes, keys, loadRequests, loadBytes, maxBytes, /* given= */ true);
   }
 
   public SplitLimits {
@@ -42,7 +49,7 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
    * groups only mean smaller batches.
    */
   public static SplitLimits defaults() {
-    return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30);
+    return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30, /* given= */ false);
   }
 
   /**
@@ -60,7 +67,8 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
         Math.round(keys * factor),
         loadRequests,
         loadBytes,
-        maxBytes);
+        maxBytes,
+        given);
   }
 
   /**
@@ -68,10 +76,7 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
    * so the default limits grow to their maximum at once. Limits that the user has set stay.
    */
   public SplitLimits whileFullyReplicated() {
-    SplitLimits defaults = defaults();
-    return bytes == defaults.bytes && keys == defaults.keys
-        ? grownFor(Double.POSITIVE_INFINITY)
-        : this;
+    return given ? this : grownFor(Double.POSITIVE_INFINITY);
   }
 
   /** Returns whether a region is too large, and may be divisible. */

@@ -51,5 +51,7 @@ class SplitLimitsTest {
 
     SplitLimits given = new SplitLimits(32 << 20, 960_000, 20_000, 30 << 20, 1L << 30);
     assertThat(given.whileFullyReplicated()).isEqualTo(given);
+    SplitLimits likeDefaults = new SplitLimits(96 << 20, 960_000, 20_000, 30 << 20, 1L << 30);
+    assertThat(likeDefaults.whileFullyReplicated()).isEqualTo(likeDefaults);
   }
 }
