@@ -12,6 +12,7 @@
     <module>fat-jar</module>
     <module>own-grpc</module>
     <module>mixed-grpc</module>
+    <module>sdk-before-jetcd</module>
     <module>module-path</module>
     <module>spring-boot</module>
     <module>jetcd</module>

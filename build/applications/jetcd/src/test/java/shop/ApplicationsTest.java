@@ -111,6 +111,12 @@ class ApplicationsTest {
     assertTrue(output.contains("mixes versions of gRPC: grpc-api-"), output);
   }
 
+  /** Maven then selects the SDK's version of every jar that the SDK uses. */
+  @Test
+  void plainSdkBeforeJetcd() throws Exception {
+    assertGreets(helloWithLibraries("sdk-before-jetcd"));
+  }
+
   @Test
   void modulePath(@TempDir Path classes) throws Exception {
     String modules = libraries("module-path");

@@ -1,18 +1,21 @@
 package io.quorate.client;
 
+import io.quorate.client.transport.GrpcTrial;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the application's gRPC and protobuf are versions that the client works with.
- * Stateless.
+ * Thread-safe.
  */
 final class LibraryVersions {
   /**
@@ -22,8 +25,7 @@ final class LibraryVersions {
       "io.grpc.Status",
       "io.grpc.internal.GrpcUtil",
       "io.grpc.util.MutableHandlerRegistry",
-      "io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder",
-      "io.grpc.netty.NettyChannelBuilder");
+      "io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder");
 
   /** Classes of the jars that need only grpc-api, in their own version or a later one. */
   private static final List<String> DEPENDENT = List.of(
@@ -41,16 +43,34 @@ final class LibraryVersions {
   private static final Pattern GRPC_JAR =
       Pattern.compile("grpc-[a-z-]+-1\\.(\\d{1,4})\\.[^/!]*\\.jar");
 
+  /** Whether the libraries were found usable. They do not change. */
+  private static volatile boolean checked;
+
   private LibraryVersions() {}
 
-  /** Throws an {@link IllegalStateException} that names the required version. */
+  /**
+   * Throws an {@link IllegalStateException} with advice if the client cannot work. Mixed versions
+   * of gRPC often do work, so they cause only a warning unless a trial fails.
+   */
   static void require() {
-    Optional<String> problem = unresolvedModule()
-        .or(() -> mixedGrpc(LibraryVersions::location))
-        .or(() -> problem(LibraryVersions::exists));
+    if (checked) {
+      return;
+    }
+    Optional<String> problem = unresolvedModule().or(() -> problem(LibraryVersions::exists));
     if (problem.isPresent()) {
       throw new IllegalStateException(problem.get());
     }
+    mixedGrpc(LibraryVersions::location).ifPresent(advice -> tryMixed(advice, GrpcTrial::run));
+    checked = true;
+  }
+
+  static void tryMixed(String advice, Runnable trial) {
+    try {
+      trial.run();
+    } catch (LinkageError | ServiceConfigurationError e) {
+      throw new IllegalStateException(advice, e);
+    }
+    LoggerFactory.getLogger(LibraryVersions.class).warn("the client may fail, since {}", advice);
   }
 
   /**
@@ -73,7 +93,8 @@ final class LibraryVersions {
   }
 
   /**
-   * Returns an error if the jars of gRPC do not fit together. A fat jar no longer shows them.
+   * Returns advice if the jars of gRPC that the client uses have different versions. A fat jar no
+   * longer shows them.
    *
    * @param location returns the URL of a class; empty if it is missing
    */

@@ -1,7 +1,10 @@
 package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.transport.GrpcTrial;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,24 @@ final class LibraryVersionsTest {
     assertThat(mixed("1.85.1", "1.68.1").orElseThrow())
         .contains("grpc-api-1.68.1.jar, grpc-core-1.85.1.jar", "quorate-client-sdk-shaded");
     assertThat(LibraryVersions.mixedGrpc(name -> "jar:file:/shop.jar!/A.class")).isEmpty();
+  }
+
+  @Test
+  void aTransportThatTheClientDoesNotUseIsIgnored() {
+    assertThat(LibraryVersions.mixedGrpc(name -> name.equals("io.grpc.netty.NettyChannelBuilder")
+            ? "jar:file:/grpc-netty-1.60.0.jar!/A.class"
+            : "jar:file:/grpc-core-1.85.1.jar!/A.class"))
+        .isEmpty();
+  }
+
+  @Test
+  void mixedJarsAreRefusedOnlyIfTheyFail() {
+    assertThatNoException().isThrownBy(() -> LibraryVersions.tryMixed("advice", GrpcTrial::run));
+    assertThatThrownBy(() -> LibraryVersions.tryMixed("advice", () -> {
+          throw new NoSuchMethodError();
+        }))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessage("advice");
   }
 
   @Test

@@ -25,6 +25,12 @@ final class ConnectionHints {
         && message.contains("PlacementService/Members")) {
       return "this is the port of etcd, a gateway or a store of an earlier release, not of a placement driver: use the client port of a server, or the port of a placement driver";
     }
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof IncompatibleClassChangeError || cause instanceof NoClassDefFoundError) {
+        return message + " (" + cause
+            + ": the application's libraries do not fit together; depend on quorate-client-sdk-shaded, or import one io.grpc:grpc-bom)";
+      }
+    }
     if (status.getCode() != Status.Code.UNAVAILABLE) {
       return message;
     }

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>shop</groupId>
+    <artifactId>applications</artifactId>
+    <version>1</version>
+  </parent>
+  <artifactId>sdk-before-jetcd</artifactId>
+
+  <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId><version>${quorate.version}</version></dependency>
+    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.7.7</version></dependency>
+  </dependencies>
+
+  <build>
+    <plugins><plugin><artifactId>maven-dependency-plugin</artifactId></plugin></plugins>
+  </build>
+</project>
