@@ -91,10 +91,10 @@ public final class ConnectionOptions {
     return properties;
   }
 
-  /** Returns the addresses of the cluster. Looks for a local one at most once. */
+  /** Returns the addresses of the cluster. Waits for a local one if none is named. */
   public synchronized String pd() {
     if (pd == null) {
-      pd = LocalAddress.find();
+      pd = LocalClusterWait.address(timeout);
     }
     return pd;
   }

@@ -2,6 +2,7 @@ package io.quorate.cli.server;
 
 import io.quorate.cli.option.ClientTlsOptions;
 import io.quorate.cli.option.LocalAddress;
+import io.quorate.cli.option.LocalClusterWait;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsPolicy;
@@ -79,7 +80,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     ConsoleConfig config = new ConsoleConfig(
         HostPort.parse("--listen", listen),
         ClientTlsOptions.identity("--cert-file", certFile, "--key-file", keyFile),
-        ClientConfig.of(pd == null ? LocalAddress.find() : pd)
+        ClientConfig.of(pd == null ? LocalClusterWait.expectedAddress() : pd)
             .withTimeouts(timeout, timeout.dividedBy(4))
             .withTransport(tls.transport()));
     TlsPolicy policy = protocols.policy().build();
