@@ -64,6 +64,29 @@ class LauncherMemoryTest {
     assertSameSplit("dev", Role.LOCAL_CLUSTER, total -> MemoryBudget.ofLocalCluster(total, 3));
   }
 
+  /** The JVM here prints its options, and refuses the cache in a first heap of 8 MiB. */
+  @Test
+  void theCacheIsUsedOnlyWithAHeapThatHoldsIt() throws Exception {
+    List<String> options =
+        lines(Map.of("ROOT", directory.toString(), "SCRIPT", Launcher.SCRIPT.toString()), """
+        cd "$ROOT" && mkdir -p bin lib cache jdk/bin && cp "$SCRIPT" bin
+        touch -t 200001010000 lib/quorate-cli-1.jar
+        echo 'JAVA_VERSION="25"' > jdk/release
+        cat > jdk/bin/java <<'END'
+        #!/bin/sh
+        case "$*" in *AOTCache*-Xms8m*) exit 1 ;; esac
+        echo "$@"
+        END
+        chmod +x jdk/bin/java
+        touch "$(target=cache java_home=jdk learned learned)"
+        export QUORATE_JAVA_HOME=$ROOT/jdk
+        for own in '' -Xms64m -Xms8m; do QUORATE_JAVA_OPTS=$own bin/quorate status; done
+        """);
+    assertThat(options.get(0)).contains("-XX:AOTCache=", "-XX:MinHeapSize=32m");
+    assertThat(options.get(1)).contains("-XX:AOTCache=").doesNotContain("MinHeapSize");
+    assertThat(options.get(2)).contains("-Xms8m").doesNotContain("-XX:AOTCache=");
+  }
+
   @Test
   void launcherReadsSizesAsOptionsDo() throws Exception {
     List<String> sizes = List.of("2GiB", "2g", "512 MiB", "0700m", "1048576KiB", "3145728");
