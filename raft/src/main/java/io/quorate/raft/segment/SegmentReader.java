@@ -36,10 +36,11 @@ public final class SegmentReader implements AutoCloseable {
       Path directory, int oldest, LongUnaryOperator logStart, long synced) throws IOException {
     SegmentReader reader = new SegmentReader(logStart);
     try {
-      for (int number : SegmentedLog.segmentsIn(directory)) {
+      // Release 0.8 and older wrote the names with the digits of their locale.
+      for (Path path : SegmentedLog.filesIn(directory)) {
+        int number = SegmentedLog.number(path);
         if (number >= oldest) {
-          reader.files.put(
-              number, SegmentFile.openReadOnly(number, SegmentedLog.path(directory, number)));
+          reader.files.put(number, SegmentFile.openReadOnly(number, path));
         }
       }
       reader.recovery.read(reader.files.values(), synced);

@@ -197,7 +197,11 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  private static int number(Path path) {
+  static List<Path> filesIn(Path directory) throws IOException {
+    return list(directory, SEGMENT);
+  }
+
+  static int number(Path path) {
     String name = String.valueOf(path.getFileName());
     return Integer.parseInt(name.substring(0, name.indexOf('.')));
   }
