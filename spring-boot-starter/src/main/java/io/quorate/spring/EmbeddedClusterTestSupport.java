@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.junit.SharedCluster;
 import io.quorate.embedded.junit.WithQuorate;
 import java.util.List;
@@ -66,6 +67,11 @@ final class EmbeddedClusterTestSupport
       // Beans are destroyed in reverse order, so the cluster outlives all of them.
       ((DefaultSingletonBeanRegistry) context.getBeanFactory())
           .registerDisposableBean(SharedCluster.class.getName(), shared::release);
+      // Spring resolves all parameters of an autowired constructor. The cluster is no bean, which
+      // the context would close.
+      context
+          .getBeanFactory()
+          .registerResolvableDependency(EmbeddedCluster.class, shared.cluster());
       // Above the application's files, and below the test's own properties.
       context
           .getEnvironment()

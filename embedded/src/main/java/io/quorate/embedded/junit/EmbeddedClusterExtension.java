@@ -3,7 +3,6 @@ package io.quorate.embedded.junit;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -35,15 +34,8 @@ public final class EmbeddedClusterExtension
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return type == EmbeddedCluster.class
-        || (type == QuorateClient.class && !isAutowired(parameter));
-  }
-
-  /** Spring resolves such a parameter, and JUnit allows only one resolver. */
-  private static boolean isAutowired(ParameterContext parameter) {
-    return Stream.of(parameter.getParameter(), parameter.getDeclaringExecutable())
-        .flatMap(element -> Stream.of(element.getAnnotations()))
-        .anyMatch(annotation -> annotation.annotationType().getSimpleName().equals("Autowired"));
+    return (type == EmbeddedCluster.class || type == QuorateClient.class)
+        && !SpringParameters.isResolvedBySpring(parameter, context);
   }
 
   @Override
