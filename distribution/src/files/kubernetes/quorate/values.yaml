@@ -12,7 +12,7 @@ clusterDomain: cluster.local
 servers: false
 
 # With servers: declares that all volumes were restored from snapshots, and accepts the loss of later writes (docs/recovery.md).
-# Set it only while all pods are stopped. Each name acts once, so it may stay.
+# Set it only while all pods are stopped. Each name acts once, so it may stay. Quote a name such as "2027.10".
 restore:
   name: ""
   # Names of the pods without a restored volume.

@@ -81,7 +81,10 @@ app.kubernetes.io/component: {{ .component }}
 - --shutdown-timeout={{ .Values.store.shutdownTimeoutSeconds }}s
 {{- with .Values.restore }}
 {{- if .name }}
-{{- /* A number must stay the same name, whether it comes from --set or from a file. */}}
+{{- /* A number must stay the same name, whether it comes from --set or from a file. YAML keeps no digits of a fraction or of a long number: 2027.1 equals 2027.10. */}}
+{{- if and (kindIs "float64" .name) (or (ne .name (floor .name)) (ge .name 9007199254740992.0)) }}
+{{- fail (printf "restore.name is the number %v, which may differ from what you wrote: put the name of a new restore in quotes, and remove that of a finished one" .name) }}
+{{- end }}
 - {{ printf "--restore=%v" (ternary (int64 .name) .name (kindIs "float64" .name)) | quote }}
 {{- if .lostServers }}
 - --restore-without={{ join "," .lostServers }}

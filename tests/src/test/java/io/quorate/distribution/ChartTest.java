@@ -206,6 +206,21 @@ class ChartTest {
         .hasMessageContaining("restore.name needs servers");
   }
 
+  private static List<String> declared(Path directory, String name) throws IOException {
+    Path values = Files.writeString(
+        directory.resolve("values.yaml"), "{servers: true, restore: {name: " + name + "}}");
+    return arguments(render(CHART.template().withValuesFile(values)).get("StatefulSet db-store"));
+  }
+
+  @Test
+  void twoRestoresNeverGetOneName(@TempDir Path directory) throws Exception {
+    assertThat(declared(directory, "'2027.10'")).contains("--restore=2027.10");
+    assertThat(declared(directory, "20270103120000")).contains("--restore=20270103120000");
+    for (String inexact : List.of("2027.01", "2027.10", "20270103120000001")) {
+      assertThatThrownBy(() -> declared(directory, inexact)).hasMessageContaining("in quotes");
+    }
+  }
+
   @Test
   void numberOfPlacementDriversIsChecked() {
     assertThatThrownBy(() -> CHART.template().set("pd.replicas", 2).call())
