@@ -55,18 +55,9 @@ final class GroupReads implements ReadIndexService.Group {
   }
 
   @Override
-  public void requestConfirmation(ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
-    host.transport().link(voter.store()).confirm(query, onResponse);
-  }
-
-  @Override
-  public boolean isPrompt(ReplicaId voter) {
-    return host.transport().link(voter.store()).isPrompt();
-  }
-
-  @Override
-  public long roundTripNanos(ReplicaId voter) {
-    return host.transport().roundTripNanos(voter.store());
+  public void requestConfirmation(
+      ReplicaId voter, GroupTerm query, long round, Consumer<Boolean> onResponse) {
+    host.transport().link(voter.store()).confirm(query, round, onResponse);
   }
 
   /**

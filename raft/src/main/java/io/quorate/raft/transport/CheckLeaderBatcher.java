@@ -24,13 +24,7 @@ import java.util.function.Consumer;
  * requests while there are no others. Thread-safe.
  */
 final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
-  private record PendingCheck(GroupTerm request, Consumer<Boolean> onResponse) {}
-
-  /**
-   * Time beyond two round trips after which an answer is late. The store itself needs less than a
-   * millisecond.
-   */
-  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private record PendingCheck(GroupTerm request, long round, Consumer<Boolean> onResponse) {}
 
   private static final long MEASURE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -50,7 +44,8 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   @GuardedBy("lock")
   private long round;
   /** When the pending message was sent; 0 if none is pending. */
-  private volatile long sentNanos;
+  @GuardedBy("lock")
+  private long sentNanos;
 
   private volatile long lastSampleNanos = System.nanoTime() - MEASURE_EVERY_NANOS;
 
@@ -67,19 +62,17 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   }
 
   /** Asks the store with the next message; a lost stream answers no. */
-  void requestConfirmation(GroupTerm request, Consumer<Boolean> onResponse) {
+  void requestConfirmation(GroupTerm request, long ofRound, Consumer<Boolean> onResponse) {
     lock.lock();
     try {
-      waiting.put(request.getGroupId(), new PendingCheck(request, onResponse));
+      // Another voter may have ended this round already, and the next one may have come first.
+      waiting.merge(
+          request.getGroupId(),
+          new PendingCheck(request, ofRound, onResponse),
+          (old, added) -> added.round() - old.round() >= 0 ? added : old);
     } finally {
       lock.unlock();
     }
-  }
-
-  /** Returns whether the pending message has waited for its answer for too long. */
-  boolean isLate(long nowNanos) {
-    long since = sentNanos;
-    return since != 0 && nowNanos - since > LATE_NANOS + 2 * roundTrip.nanos();
   }
 
   /** Returns the round-trip time; 0 if it is not known yet. */

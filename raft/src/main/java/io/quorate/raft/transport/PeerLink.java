@@ -149,21 +149,17 @@ public final class PeerLink {
     }
   }
 
-  /** Queues a ReadIndex request. {@link #flush} sends the queued ones. */
-  public void confirm(GroupTerm request, Consumer<Boolean> onResponse) {
+  /**
+   * Queues a ReadIndex request. {@link #flush} sends the queued ones.
+   *
+   * @param round grows with each round of the group; only the newest one is asked for
+   */
+  public void confirm(GroupTerm request, long round, Consumer<Boolean> onResponse) {
     if (!stream.ensure()) {
       executor.execute(() -> onResponse.accept(false));
       return;
     }
-    confirms.requestConfirmation(request, onResponse);
-  }
-
-  /**
-   * Returns whether the store can be reached, and no ReadIndex request has waited for an unusually
-   * long time.
-   */
-  public boolean isPrompt() {
-    return stream.ensure() && !confirms.isLate(System.nanoTime());
+    confirms.requestConfirmation(request, round, onResponse);
   }
 
   /** Returns the measured round-trip time; 0 if it is not known. */

@@ -95,6 +95,7 @@ class ReadIndexServiceIT {
               .setReplicaId(CounterCluster.replica(leader.id(), 1).replica())
               .setTerm(claimed)
               .build(),
+          0,
           response::complete);
       link.flush();
       return response.join();

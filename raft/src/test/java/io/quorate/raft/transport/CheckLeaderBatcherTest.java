@@ -67,9 +67,17 @@ class CheckLeaderBatcherTest {
     assertThat(contribute().getGroupsList()).extracting(GroupTerm::getTerm).containsExactly(7L);
   }
 
+  @Test
+  void lateRequestOfAnEndedRoundDoesNotReplaceTheNextOne() {
+    request(1, 7);
+    request(1, 6);
+    assertThat(contribute().getGroupsList()).extracting(GroupTerm::getTerm).containsExactly(7L);
+  }
+
   private void request(long group, long term) {
     lane.requestConfirmation(
         GroupTerm.newBuilder().setGroupId(group).setTerm(term).build(),
+        /* ofRound= */ term,
         yes -> responses.add(group + "/" + term + " " + yes));
   }
 

@@ -2,9 +2,7 @@ package io.quorate.raft.host.read;
 
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.Witness;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -54,23 +52,6 @@ public record Quorum(List<List<ReplicaId>> sets) {
     return sets.isEmpty()
         || sets.stream()
             .anyMatch(voters -> (voters.size() - count(voters, no)) * 2 <= voters.size());
-  }
-
-  /**
-   * Returns the first voters of the order that complete a majority together with the confirmed
-   * ones.
-   */
-  List<ReplicaId> missing(Set<ReplicaId> confirmed, List<ReplicaId> order) {
-    Set<ReplicaId> yes = new HashSet<>(confirmed);
-    List<ReplicaId> chosen = new ArrayList<>();
-    for (ReplicaId voter : order) {
-      if (reachedBy(yes)) {
-        break;
-      }
-      yes.add(voter);
-      chosen.add(voter);
-    }
-    return chosen;
   }
 
   /** Returns the voters of all sets without duplicates. */

@@ -9,15 +9,11 @@ import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.Witness;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -71,17 +67,11 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     /**
      * Adds a request to the next message for the voter's store. If the stream is lost, the answer
      * is false.
+     *
+     * @param round grows with each round of the group
      */
-    void requestConfirmation(ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse);
-
-    /**
-     * Returns whether the voter's store has answered the last request of any group, or answers it
-     * in time.
-     */
-    boolean isPrompt(ReplicaId voter);
-
-    /** Returns the round-trip time to the voter's store; 0 if it is not known. */
-    long roundTripNanos(ReplicaId voter);
+    void requestConfirmation(
+        ReplicaId voter, GroupTerm query, long round, Consumer<Boolean> onResponse);
 
     /** Called after all requests of the round were added. */
     void onRoundRequested(List<ReplicaId> voters);
@@ -102,11 +92,6 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     final long startedNanos = System.nanoTime();
     final Set<ReplicaId> confirmed = new HashSet<>();
     final Set<ReplicaId> refused = new HashSet<>();
-    /** Voters that were not asked yet, since the others suffice for a majority. */
-    List<ReplicaId> spare = List.of();
-
-    /** Time after which they are asked. */
-    long lateNanos = LeadershipChecks.LATE_NANOS;
 
     Round(long term, long index, Quorum quorum, List<CompletableFuture<ReadPoint>> reads) {
       this.term = term;
@@ -192,29 +177,18 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     return read;
   }
 
-  /**
-   * Asks the remaining voters in a round that takes long, and fails it if it was not confirmed in
-   * time. Called periodically during a round.
-   */
+  /** Fails a round that was not confirmed in time. Called periodically during a round. */
   public void expire(long nowNanos) {
     Round late;
-    boolean over;
     lock.lock();
     try {
       late = round;
-      if (late == null || nowNanos - late.startedNanos < Math.min(late.lateNanos, timeoutNanos)) {
+      if (late == null || nowNanos - late.startedNanos < timeoutNanos) {
         return;
       }
-      over = nowNanos - late.startedNanos >= timeoutNanos;
-      if (over) {
-        clearRound();
-      }
+      clearRound();
     } finally {
       lock.unlock();
-    }
-    if (!over) {
-      requestFromSpareVoters(late);
-      return;
     }
     fail(late.reads, Kind.NOT_LEADER, "leadership of term " + late.term + " not confirmed in time");
     ended(false);
@@ -331,69 +305,17 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     return opened;
   }
 
-  /**
-   * Asks as many voters as a majority needs: each message costs both stores about as much as
-   * serving some reads. The nearest come first. Among equally near ones the order starts after this
-   * store, so that all its groups ask the same store, and each store is asked by another one.
-   */
+  /** Asks all voters at once, so the round takes as long as the fastest majority. */
   private void requestConfirmation(Round started) {
     List<ReplicaId> others = new ArrayList<>(started.quorum.voters());
     others.remove(group.self());
-    // Read once: the order must not change during the sort.
-    Map<ReplicaId, Integer> ranks = new HashMap<>();
-    others.forEach(voter -> ranks.put(
-        voter,
-        group.isPrompt(voter) ? distanceClass(group.roundTripNanos(voter)) : Integer.MAX_VALUE));
-    others.sort(Comparator.comparing((ReplicaId voter) -> ranks.getOrDefault(voter, 0))
-        .thenComparing(voter -> voter.store() < group.self().store())
-        .thenComparing(ReplicaId::store));
-    List<ReplicaId> first = started.quorum.missing(started.confirmed, others);
-    others.removeAll(first);
-    long farthest = 0;
-    for (ReplicaId voter : first) {
-      farthest = Math.max(farthest, group.roundTripNanos(voter));
-    }
-    lock.lock();
-    try {
-      started.spare = others;
-      started.lateNanos = LeadershipChecks.LATE_NANOS + 2 * farthest;
-    } finally {
-      lock.unlock();
-    }
-    requestConfirmation(started, first);
-  }
-
-  /**
-   * Times below a millisecond are equal, and so are those within a factor of about 1.4. Noise then
-   * does not decide.
-   */
-  private static int distanceClass(long roundTripNanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
-    return Long.SIZE - Long.numberOfLeadingZeros(millis * millis);
-  }
-
-  private void requestFromSpareVoters(Round of) {
-    List<ReplicaId> spare;
-    lock.lock();
-    try {
-      // A question of an ended round would replace one of the next round.
-      spare = round == of ? of.spare : List.of();
-      of.spare = List.of();
-    } finally {
-      lock.unlock();
-    }
-    if (!spare.isEmpty()) {
-      requestConfirmation(of, spare);
-    }
-  }
-
-  private void requestConfirmation(Round started, List<ReplicaId> others) {
     GroupTerm.Builder query =
         GroupTerm.newBuilder().setGroupId(group.id().value()).setTerm(started.term);
     for (ReplicaId voter : others) {
       group.requestConfirmation(
           voter,
           query.setReplicaId(voter.replica()).build(),
+          started.startedNanos,
           yes -> onResponse(started, voter, yes));
     }
     group.onRoundRequested(others);
@@ -417,9 +339,7 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
       lock.unlock();
     }
     if (open) {
-      if (!yes) {
-        requestFromSpareVoters(of);
-      }
+
       return;
     }
     if (reached) {

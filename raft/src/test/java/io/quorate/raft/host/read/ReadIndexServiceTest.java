@@ -2,7 +2,6 @@ package io.quorate.raft.host.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.Futures;
 import io.quorate.proto.GroupTerm;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogException;
@@ -11,8 +10,6 @@ import io.quorate.raft.ReplicaId;
 import io.quorate.raft.Witness;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,44 +38,19 @@ class ReadIndexServiceTest {
     applied.advance(10);
     CompletableFuture<ReadPoint> read = readIndexService.arrive();
     assertThat(read).isNotDone();
-    assertThat(group.queries).as("one answer completes the majority").containsOnlyKeys(TWO);
+
     group.respond(TWO, true);
     assertThat(read).isCompletedWithValue(new ReadPoint(5, 10));
   }
 
   @Test
-  void lateVoterIsReplacedInTheRoundAndAvoidedInTheNext() {
+  void silentVoterDelaysNoRound() {
     applied.advance(10);
-    CompletableFuture<ReadPoint> read = readIndexService.arrive();
-    readIndexService.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
-    group.respond(THREE, true);
-    assertThat(read).isCompleted();
-
-    group.late.add(TWO);
-    group.queries.clear();
-    CompletableFuture<ReadPoint> next = readIndexService.arrive();
-    assertThat(group.queries).containsOnlyKeys(THREE);
-    group.respond(THREE, true);
-    assertThat(next).isCompleted();
-  }
-
-  @Test
-  void theNearestVoterIsChosenAndIsLateOnlyAfterItsRoundTrips() {
-    group.micros.putAll(Map.of(TWO, 160_000L, THREE, 100_000L));
-    long before = System.nanoTime();
-    Futures.ignore(readIndexService.arrive());
-    long after = System.nanoTime();
-    readIndexService.expire(before + TimeUnit.MILLISECONDS.toNanos(219));
-    assertThat(group.queries).containsOnlyKeys(THREE);
-    readIndexService.expire(after + TimeUnit.MILLISECONDS.toNanos(220));
-    assertThat(group.queries).containsOnlyKeys(TWO, THREE);
-  }
-
-  @Test
-  void noiseDoesNotChooseTheVoter() {
-    group.micros.putAll(Map.of(TWO, 700L, THREE, 90L));
-    Futures.ignore(readIndexService.arrive());
-    assertThat(group.queries).containsOnlyKeys(TWO);
+    for (ReplicaId responding : List.of(THREE, THREE, TWO, TWO, THREE)) {
+      CompletableFuture<ReadPoint> read = readIndexService.arrive();
+      group.respond(responding, true);
+      assertThat(read).isCompleted();
+    }
   }
 
   @Test
@@ -132,7 +104,7 @@ class ReadIndexServiceTest {
     Consumer<Boolean> old = group.query(TWO);
     group.committed = 15;
     CompletableFuture<ReadPoint> second = readIndexService.arrive();
-    readIndexService.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
+
     group.respond(THREE, true);
     assertThat(first).isCompletedWithValue(new ReadPoint(5, 10));
     old.accept(true);
@@ -266,13 +238,12 @@ class ReadIndexServiceTest {
 
   /** A leader in term 5 with three voters. The test answers its requests. */
   private static final class SimGroup implements ReadIndexService.Group {
-    final Map<ReplicaId, Long> micros = new HashMap<>();
+
     private final Map<ReplicaId, Consumer<Boolean>> queries = new LinkedHashMap<>();
     private Optional<Long> leading = Optional.of(5L);
     private Quorum quorum = new Quorum(List.of(List.of(ONE, TWO, THREE)));
     private long committed = 10;
     private long highestVoteTerm = 5;
-    private final Set<ReplicaId> late = new HashSet<>();
 
     void respond(ReplicaId voter, boolean yes) {
       Consumer<Boolean> requested = queries.remove(voter);
@@ -323,18 +294,8 @@ class ReadIndexServiceTest {
 
     @Override
     public void requestConfirmation(
-        ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
+        ReplicaId voter, GroupTerm query, long round, Consumer<Boolean> onResponse) {
       queries.put(voter, onResponse);
-    }
-
-    @Override
-    public long roundTripNanos(ReplicaId voter) {
-      return TimeUnit.MICROSECONDS.toNanos(micros.getOrDefault(voter, 0L));
-    }
-
-    @Override
-    public boolean isPrompt(ReplicaId voter) {
-      return !late.contains(voter);
     }
 
     @Override
