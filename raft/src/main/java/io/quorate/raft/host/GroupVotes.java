@@ -129,23 +129,19 @@ final class GroupVotes {
   }
 
   /**
-   * Returns the end of the log without the entries from this replica's own unapplied removal on. No
-   * leader counts its acknowledgements of those. It cannot campaign with them either, while the
-   * others may still need its vote to leave a joint configuration. Called under the node's lock.
+   * Returns the end of the log, or the joint configuration if this replica's removal follows it and
+   * is not applied. The new voters protect all later entries. This replica cannot campaign with
+   * them, while the others still need its vote. Called under the node's lock.
    */
   private LogId lastCountedEntry(LogId last) {
-    LogManager log = log();
-    long counted = last.getIndex();
     ConfigurationEntry members = JraftFields.configuration(group.node());
     while (!members.contains(group.peer()) && members.getId().getIndex() > group.appliedIndex()) {
-      counted = members.getId().getIndex() - 1;
-      members = log.getConfiguration(counted);
+      members = log().getConfiguration(members.getId().getIndex() - 1);
+      if (members.contains(group.peer()) && !members.getConf().contains(group.peer())) {
+        return members.getId();
+      }
     }
-    if (counted == last.getIndex() || !members.contains(group.peer())) {
-      return last;
-    }
-    long term = log.getTerm(counted);
-    return term == 0 ? last : new LogId(counted, term);
+    return last;
   }
 
   private Optional<ReplicaId> activeLeader() {

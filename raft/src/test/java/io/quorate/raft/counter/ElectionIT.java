@@ -80,6 +80,22 @@ class ElectionIT {
     }
   }
 
+  @Test
+  void leavingVoterAloneHasTheLastEntriesOfAJointChange() {
+    try (CounterCluster cluster = cluster(4)) {
+      LogEntry joint = configuration(2, List.of(2L, 3L, 4L));
+      joint.setOldPeers(peers(VOTERS));
+      LogEntry between = new LogEntry(EntryType.ENTRY_TYPE_NO_OP);
+      between.setId(new LogId(3, 1));
+      cluster.stop(2);
+      startWith(cluster.store(1), List.of(joint, between, configuration(4, List.of(2L, 3L, 4L))));
+      startWith(cluster.store(3), List.of(joint));
+      startWith(cluster.store(4), List.of(joint));
+
+      assertThat(cluster.add(1, "n", 1)).isEqualTo(1);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void replicaThatLostEntriesElectsOnlyACandidateThatHasThem(boolean refilledWithOlderState) {
