@@ -14,6 +14,7 @@ import io.quorate.raft.host.election.Participation;
 import io.quorate.raft.host.timer.GroupTimers;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.sleep.Sleep;
+import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.sleep.WakeReason;
 import io.quorate.raft.storage.SharedMetaStorage;
 import java.util.Optional;
@@ -124,14 +125,34 @@ final class CampaignTrigger {
 
   /** Starts a failover if this replica follows a leader whose store refuses connections. */
   void checkLeaderStore() {
-    Optional<ReplicaId> leader = group.leadership().leader();
-    if (!group.ready()
-        || leader.isEmpty()
-        || !host.liveness().isRefusing(leader.get().store())) {
-      return;
+    group
+        .leadership()
+        .leader()
+        .filter(leader -> host.liveness().isRefusing(leader.store()))
+        .ifPresent(this::replace);
+  }
+
+  /**
+   * Starts a failover if the leader and its store have been silent for the election timeout.
+   * jraft's own timer notices that up to two timeouts later.
+   */
+  void checkLeaderSilence(long now) {
+    group
+        .leadership()
+        .leader()
+        .filter(leader -> !leader.equals(group.self())
+            && host.liveness().epoch(leader.store(), now) == StoreLiveness.DOWN
+            && now - JraftFields.leaderContact(node)
+                >= host.config().electionTimeout().toMillis()
+            && !timeouts.postponesElection())
+        .ifPresent(this::replace);
+  }
+
+  private void replace(ReplicaId leader) {
+    if (group.ready()) {
+      CampaignOrder.place(group.id(), group.membership().voters(), leader.store(), group.self())
+          .ifPresent(place -> begin(new Failover(leader, place, timeouts.order())));
     }
-    CampaignOrder.place(group.id(), group.membership().voters(), leader.get().store(), group.self())
-        .ifPresent(place -> begin(new Failover(leader.get(), place, timeouts.order())));
   }
 
   private void begin(Failover next) {

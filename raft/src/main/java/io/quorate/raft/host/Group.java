@@ -18,6 +18,7 @@ import io.quorate.raft.host.read.AppliedWait;
 import io.quorate.raft.host.read.Quorum;
 import io.quorate.raft.host.read.QuorumCache;
 import io.quorate.raft.host.read.ReadIndexService;
+import io.quorate.raft.host.replication.TermsInMemory;
 import io.quorate.raft.host.snapshot.GroupSnapshots;
 import io.quorate.raft.host.snapshot.RangeReader;
 import io.quorate.raft.host.snapshot.SnapshotMetas;
@@ -127,7 +128,7 @@ final class Group implements GroupMachine.Events {
     this.timers = new GroupTimers(host.timers(), timeouts);
     this.sleep = new GroupSleep(this, meta, timers, host);
     this.votes = new GroupVotes(this, host);
-    this.history = new HistoryCheck(this, host, user.appliedIndex());
+    this.history = new HistoryCheck(this, storage, host, user.appliedIndex());
     this.campaignTrigger = new CampaignTrigger(this, meta, timers, timeouts, host);
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
   }
@@ -168,6 +169,7 @@ final class Group implements GroupMachine.Events {
 
   /** Called when the stages exist and before anything is applied. */
   private void built() {
+    JraftFields.setLog(node, new TermsInMemory(JraftFields.log(node)));
     logManager = JraftFields.log(node);
     JraftFields.caller(node).addLastAppliedLogIndexListener(this::onApplied);
   }
@@ -402,6 +404,11 @@ final class Group implements GroupMachine.Events {
       sleep.state().onLeadershipLost(term, GroupSleep.now());
     }
     return term;
+  }
+
+  @Override
+  public void onDeposed() {
+    host.depositions().incrementAndGet();
   }
 
   @Override

@@ -30,8 +30,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,9 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     /** Returns the term in which this replica was the leader; 0 if it was not. */
     long notLeading();
 
+    /** The leadership has ended, although this replica has not given it up. */
+    void onDeposed();
+
     void following(LeaderChangeContext context);
 
     /** Called after the state machine was told that it leads, and after {@link #following}. */
@@ -80,6 +85,11 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
+  private static final Set<RaftError> DEPOSED = EnumSet.of(
+      RaftError.ERAFTTIMEDOUT,
+      RaftError.EHIGHERTERMREQUEST,
+      RaftError.EHIGHERTERMRESPONSE,
+      RaftError.ENEWLEADER);
 
   /** First byte of a saved state. An empty state is the initial state of a seeded group. */
   private static final int STATE_FORMAT = 1;
@@ -298,6 +308,9 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     if (term > 0) {
       LOG.info(
           "lost raft leadership: group={} term={} cause={}", group, term, status.getErrorMsg());
+      if (DEPOSED.contains(status.getRaftError())) {
+        events.onDeposed();
+      }
       machine.onLeadershipLost(term);
     }
   }

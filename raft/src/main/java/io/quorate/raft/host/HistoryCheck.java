@@ -15,6 +15,7 @@ import io.quorate.raft.storage.CommitIndexFile.Committed;
 import io.quorate.raft.storage.DivergenceFile;
 import io.quorate.raft.storage.LogSummary;
 import io.quorate.raft.storage.LogSummary.Entry;
+import io.quorate.raft.storage.SharedLogStorage;
 import io.quorate.raft.transport.GroupRpc;
 import io.quorate.raft.transport.SummaryField;
 import java.util.List;
@@ -52,10 +53,10 @@ final class HistoryCheck implements GroupRpc.History {
   private volatile Probe lastProbe = new Probe(new LogId(), ByteString.EMPTY);
 
   /** @param stored applied index of the state machine at the start */
-  HistoryCheck(Group group, HostParts host, long stored) {
+  HistoryCheck(Group group, SharedLogStorage storage, HostParts host, long stored) {
     this.group = group;
     this.host = host;
-    this.summaries = new LogSummaries(group, host.database());
+    this.summaries = new LogSummaries(group, storage, host.database());
     Committed recorded = host.database().commits().read(group.id());
     this.persisted =
         recorded.term() == 0 ? new LogId(stored, 0) : new LogId(recorded.index(), recorded.term());
@@ -124,7 +125,7 @@ final class HistoryCheck implements GroupRpc.History {
       EntryMeta meta = request.getEntries(i);
       ByteString data = request.getData().substring(offset, offset + (int) meta.getDataLen());
       offset += data.size();
-      int checksum = LogSummaries.checksum(meta.getType(), data.asReadOnlyByteBuffer());
+      int checksum = LogSummary.checksum(meta.getType(), data.asReadOnlyByteBuffer());
       if ((index <= applied() && !agrees(request.getTerm(), index, meta.getTerm()))
           || !matches(request.getTerm(), new Entry(index, meta.getTerm(), checksum))) {
         return false;

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The parts that all groups of a host share. */
 final class HostParts {
@@ -33,6 +34,7 @@ final class HostParts {
   private final MemoryPool entries;
   private final UnsyncedEntries.Totals unsynced;
   private final AtomicInteger pendingProposals = new AtomicInteger();
+  private final AtomicLong depositions = new AtomicLong();
   private final LeadershipChecks checks = new LeadershipChecks();
   private final Set<Group> rounds = ConcurrentHashMap.newKeySet();
 
@@ -65,6 +67,11 @@ final class HostParts {
 
   RaftConfig config() {
     return config;
+  }
+
+  /** Counts the leaderships that ended by an election, or for lack of a majority. */
+  AtomicLong depositions() {
+    return depositions;
   }
 
   RaftDatabase database() {

@@ -1,6 +1,5 @@
 package io.quorate.raft.host;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.quorate.raft.jraft.JraftFields;
@@ -8,11 +7,10 @@ import io.quorate.raft.storage.LogSummary;
 import io.quorate.raft.storage.LogSummary.Entry;
 import io.quorate.raft.storage.LogSummaryStore;
 import io.quorate.raft.storage.RaftDatabase;
-import java.nio.ByteBuffer;
+import io.quorate.raft.storage.SharedLogStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import java.util.zip.CRC32C;
 
 /**
  * Summarizes the log of one replica, including the part that it has truncated. Thread-safe. May
@@ -20,28 +18,28 @@ import java.util.zip.CRC32C;
  */
 final class LogSummaries {
   private final Group group;
+  private final SharedLogStorage storage;
   private final LogSummaryStore truncated;
 
-  LogSummaries(Group group, RaftDatabase database) {
+  LogSummaries(Group group, SharedLogStorage storage, RaftDatabase database) {
     this.group = group;
+    this.storage = storage;
     this.truncated = new LogSummaryStore(database);
   }
 
   /** Returns an entry of the log. Its term is 0 if the log does not have it. */
   Entry entry(long index) {
+    long term = log().getTerm(index);
+    Entry stored = storage.digest(index);
+    if (stored != null && stored.term() == term && index >= log().getFirstLogIndex()) {
+      return stored;
+    }
+    // It is truncated, or so new that it is only in memory.
     LogEntry entry = index == 0 ? null : log().getEntry(index);
-    if (entry == null) {
-      return new Entry(index, log().getTerm(index), 0);
-    }
-    return new Entry(index, entry.getId().getTerm(), checksum(entry.getType(), entry.getData()));
-  }
-
-  static int checksum(EntryType type, ByteBuffer data) {
-    CRC32C checksum = new CRC32C();
-    if (type == EntryType.ENTRY_TYPE_DATA) {
-      checksum.update(data.duplicate());
-    }
-    return (int) checksum.getValue();
+    return entry == null
+        ? new Entry(index, term, 0)
+        : new Entry(
+            index, entry.getId().getTerm(), LogSummary.checksum(entry.getType(), entry.getData()));
   }
 
   /** Returns the newest terms of the log up to an applied entry. */

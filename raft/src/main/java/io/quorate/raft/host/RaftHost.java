@@ -21,6 +21,7 @@ import io.quorate.raft.jraft.JraftPatches;
 import io.quorate.raft.jraft.JraftThreads;
 import io.quorate.raft.mailbox.MailboxConfig;
 import io.quorate.raft.mailbox.MailboxThreads;
+import io.quorate.raft.sleep.OwnPauses;
 import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import io.quorate.raft.storage.DiskWatchdogLoop;
@@ -76,6 +77,7 @@ public final class RaftHost implements AutoCloseable {
   private final RangeSnapshotTransfer ranges;
   private final HostInbound inbound;
   private final SleepScanner scanner;
+  private final OwnPauses pauses;
   private final StartupCheck startup;
   private final Participation participation = new Participation();
   private final DiskWatchdogLoop watchdog;
@@ -113,7 +115,9 @@ public final class RaftHost implements AutoCloseable {
         threads.senders(),
         created::get);
     StoreLiveness liveness = new StoreLiveness(config.electionTimeout().toMillis());
-    this.scanner = new SleepScanner(config, groups, liveness);
+    this.pauses =
+        new OwnPauses(config.heartbeat().toMillis(), config.electionTimeout().toMillis());
+    this.scanner = new SleepScanner(config, groups, liveness, pauses);
     this.inbound =
         new HostInbound(config, groups, participation, liveness, scanner, states, () -> ranges);
     this.transport = new RaftTransport(
@@ -466,6 +470,16 @@ public final class RaftHost implements AutoCloseable {
    */
   public long roundTripNanos(long store) {
     return transport.roundTripNanos(store);
+  }
+
+  /**
+   * Returns how often a leader of this host was deposed without a transfer, or the process paused
+   * for so long that one would have been.
+   *
+   * @hidden
+   */
+  public long leadershipFailures() {
+    return parts.depositions().get() + pauses.longPauses();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.quorate.raft.host;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.raft.Membership;
 import io.quorate.raft.jraft.JraftThreads;
+import io.quorate.raft.sleep.OwnPauses;
 import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.sleep.WakeOrder;
 import io.quorate.raft.sleep.WakeReason;
@@ -16,8 +17,8 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Sends the store heartbeats of a host, and checks which of its replicas must sleep or wake.
- * Thread-safe.
+ * Sends the store heartbeats of a host, and checks which of its replicas must sleep, wake, or
+ * replace a silent leader. Thread-safe.
  */
 final class SleepScanner {
   /**
@@ -36,6 +37,7 @@ final class SleepScanner {
   private final long electionMillis;
   private final Map<Long, Group> groups;
   private final StoreLiveness liveness;
+  private final OwnPauses pauses;
   private final ReentrantLock scanning = new ReentrantLock();
 
   /**
@@ -65,7 +67,9 @@ final class SleepScanner {
    */
   private volatile Set<Long> leadersOfEmpty = Set.of();
 
-  SleepScanner(RaftConfig config, Map<Long, Group> groups, StoreLiveness liveness) {
+  SleepScanner(
+      RaftConfig config, Map<Long, Group> groups, StoreLiveness liveness, OwnPauses pauses) {
+    this.pauses = pauses;
     this.liveness = liveness;
     this.self = config.storeId();
     this.electionMillis =
@@ -78,6 +82,7 @@ final class SleepScanner {
    * takes locks of jraft.
    */
   void tick(RaftTransport transport) {
+    pauses.onTick(GroupSleep.now());
     partners.forEach(transport::sendStoreHeartbeat);
     leadersOfEmpty.forEach(transport::sendStoreHeartbeat);
     scanSoon();
@@ -140,6 +145,18 @@ final class SleepScanner {
         firstElections.put(next.replica(), now);
       }
       next.replica().elections().wake(next.reason());
+    }
+    replaceSilentLeaders(now);
+  }
+
+  @GuardedBy("scanning")
+  private void replaceSilentLeaders(long now) {
+    if (epochs.containsValue(StoreLiveness.DOWN) && pauses.hasRunSteadily(now)) {
+      for (Group group : groups.values()) {
+        if (group.ready() && !group.sleep().state().isAsleep()) {
+          group.elections().checkLeaderSilence(now);
+        }
+      }
     }
   }
 

@@ -117,6 +117,11 @@ public final class JraftFields {
     return (LogManager) get(LOG_MANAGER, node);
   }
 
+  /** Replaces the log of a node that is starting. Parts that exist already keep the original. */
+  public static void setLog(NodeImpl node, LogManager log) {
+    set(LOG_MANAGER, node, log);
+  }
+
   /**
    * The thread of jraft's read service, one for each group. The service is replaced by
    * {@code ReadIndexService}, so the thread is unnecessary.

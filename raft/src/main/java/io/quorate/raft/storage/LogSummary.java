@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.google.protobuf.ByteString;
 import io.quorate.api.Internal;
 import java.nio.ByteBuffer;
@@ -8,6 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Some entries of a Raft log, without their data. It shows whether two logs can belong to one
@@ -59,6 +62,15 @@ public record LogSummary(List<Entry> entries) {
         .sorted(
             Comparator.comparingLong(Entry::index).thenComparing(entry -> entry.checksum() == 0))
         .toList();
+  }
+
+  /** Returns the checksum of an entry's data, as {@link Entry} has it. */
+  public static int checksum(EntryType type, @Nullable ByteBuffer data) {
+    CRC32C checksum = new CRC32C();
+    if (type == EntryType.ENTRY_TYPE_DATA && data != null) {
+      checksum.update(data.duplicate());
+    }
+    return (int) checksum.getValue();
   }
 
   /** Returns an entry of the other summary that no log has together with these entries. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +33,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class SharedLogStorage implements LogStorage {
+  /** Set while this thread asks jraft for a term, for which jraft would read the whole entry. */
+  private static final ThreadLocal<Boolean> WANTS_TERM = ThreadLocal.withInitial(() -> false);
+
   private final RaftDatabase database;
   private final GroupId group;
   private final PeerIds peers;
   private final EntryStore entries;
   private final ConfigurationRows configurations;
   private final EntryCache recent = new EntryCache();
+  private final EntryDigests digests = new EntryDigests();
   /** Held during deletes at the front, so that no newly appended record is deleted. */
   private final Object recordsLock = new Object();
 
@@ -194,7 +199,39 @@ public final class SharedLogStorage implements LogStorage {
       return null;
     }
     LogEntry cached = recent.get(index);
-    return cached != null ? cached : read(index);
+    if (cached != null) {
+      return cached;
+    }
+    LogSummary.Entry digest = digests.get(index);
+    if (digest != null && WANTS_TERM.get()) {
+      LogEntry withoutData = new LogEntry();
+      withoutData.setId(new LogId(index, digest.term()));
+      return withoutData;
+    }
+    long truncations = digests.truncations();
+    LogEntry entry = read(index);
+    if (entry != null && digest == null) {
+      digests.onRead(entry, truncations);
+    }
+    return entry;
+  }
+
+  /**
+   * Runs a query of jraft that uses only the ids of the entries that it reads. Those entries may
+   * lack their type and data.
+   */
+  public static <T> T withoutData(Supplier<T> query) {
+    WANTS_TERM.set(true);
+    try {
+      return query.get();
+    } finally {
+      WANTS_TERM.set(false);
+    }
+  }
+
+  /** Returns the term and checksum of a stored entry; null if they are not in memory. */
+  public LogSummary.@Nullable Entry digest(long index) {
+    return digests.get(index);
   }
 
   @Override
@@ -290,6 +327,7 @@ public final class SharedLogStorage implements LogStorage {
         configurations.added(entry);
       }
       recent.add(entry);
+      digests.onAppended(entry);
     }
     placeholder = null;
     last = appended.get(appended.size() - 1).getId().getIndex();
@@ -323,6 +361,7 @@ public final class SharedLogStorage implements LogStorage {
       return false;
     }
     configurations.deletedBefore(firstIndexKept);
+    digests.truncateBefore(firstIndexKept);
     placeholder = null;
     truncatedNanos = System.nanoTime();
     onBoundsStored(bounds);
@@ -394,6 +433,7 @@ public final class SharedLogStorage implements LogStorage {
       last = lastIndexKept >= first ? lastIndexKept : 0;
     }
     recent.clear();
+    digests.truncateAfter(lastIndexKept);
     return true;
   }
 
@@ -423,6 +463,7 @@ public final class SharedLogStorage implements LogStorage {
     }
     configurations.deletedAfter(0);
     recent.clear();
+    digests.truncateAfter(0);
     last = 0;
     first = nextLogIndex;
     bounded = true;

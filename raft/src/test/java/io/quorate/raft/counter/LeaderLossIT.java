@@ -104,4 +104,18 @@ class LeaderLossIT {
     }
     return leader.id() == 1;
   }
+
+  @Test
+  void aLeadershipThatIsLostCountsAsAFailure(@TempDir Path own) {
+    try (CounterCluster cluster = new CounterCluster(own, 3, config -> config)) {
+      cluster.create(1, List.of(1L, 2L, 3L));
+      cluster.add(1, "n", 1);
+      CounterStore leader = cluster.leader(1);
+      long before = leader.host().leadershipFailures();
+      cluster.partition().isolate(leader.id());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> leader.host().leadershipFailures() > before);
+    }
+  }
 }

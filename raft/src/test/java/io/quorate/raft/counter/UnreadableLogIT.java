@@ -42,12 +42,39 @@ class UnreadableLogIT {
       assertThat(log.leadership().leading()).isTrue();
       corruptAll(leader.database());
 
-      // The next probe or heartbeat of the follower that is away reads its last entry.
+      // The leader reads the entries that the follower has missed.
+      cluster.restart(leader.id() % 3 + 1, List.of(1L));
       await().atMost(TIMEOUT).until(() -> !log.leadership().leading());
       leader.host().stop(GROUP);
       assertThat(leader.host().runs(GROUP)).isFalse();
-      cluster.restart(leader.id() % 3 + 1, List.of(1L));
       assertThat(cluster.read(1, "n")).isEqualTo(ENTRIES + 1);
+    }
+  }
+
+  /** Each read of an entry would fail, and stop its replica. */
+  @Test
+  void electionsReadNoEntry() throws Exception {
+    try (CounterCluster cluster = new CounterCluster(directory, 3, config -> config)) {
+      cluster.create(1, EVERYWHERE);
+      String large = "n".repeat(10_000);
+      for (int i = 0; i < ENTRIES; i++) {
+        cluster.add(1, large, 1);
+      }
+      CounterStore leader = cluster.leader(1);
+      long last = leader.log(1).appliedIndex();
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              cluster.stores().stream().allMatch(store -> store.log(1).appliedIndex() >= last));
+      for (CounterStore store : cluster.stores()) {
+        corruptAll(store.database());
+      }
+      // The newest large entries are weakly cached.
+      System.gc();
+
+      cluster.stop(leader.id());
+
+      assertThat(cluster.add(1, large, 1)).isEqualTo(ENTRIES + 1);
     }
   }
 
