@@ -141,8 +141,9 @@ public final class QuorateClient implements KvClient, AutoCloseable {
         clientId,
         config.user(),
         callbacks);
-    this.watches =
-        parent == null ? new WatchClient(ofWatches) : new WatchClient(ofWatches, parent.watches);
+    this.watches = parent == null
+        ? new WatchClient(ofWatches, regions.leaderSearch())
+        : new WatchClient(ofWatches, regions.leaderSearch(), parent.watches);
   }
 
   /**

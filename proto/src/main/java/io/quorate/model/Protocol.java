@@ -222,6 +222,9 @@ public final class Protocol {
    */
   public static final int RESTORE_OVERHEAD_BYTES = 256;
 
+  /** Maximum number of regions in one request for their leaders. */
+  public static final int MAX_REGIONS_PER_LEADERS_REQUEST = 1024;
+
   private Protocol() {}
 
   /**

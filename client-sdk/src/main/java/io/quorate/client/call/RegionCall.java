@@ -11,6 +11,7 @@ import io.quorate.client.store.Deliveries;
 import io.quorate.client.store.StoreCall;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
 import io.quorate.proto.Refusal;
@@ -121,6 +122,19 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   @Override
   protected long regionId() {
     return route == null ? 0 : route.region().id().value();
+  }
+
+  @Override
+  protected Optional<RegionDescriptor> region() {
+    return Optional.ofNullable(route).map(Route::region);
+  }
+
+  @Override
+  protected boolean canBeRedirected(boolean sent) {
+    return peer != null
+        && (repeatable() || !sent)
+        && ((operation.anyReplica() && failures == 0)
+            || client.directory().isLedElsewhere(operation.key(), peer.store()));
   }
 
   @Override

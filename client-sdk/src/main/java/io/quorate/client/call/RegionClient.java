@@ -17,6 +17,7 @@ import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.store.Deliveries;
+import io.quorate.client.store.LeaderSearch;
 import io.quorate.client.store.RetryBudget;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.StatusRule;
@@ -24,7 +25,6 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
-import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
@@ -42,6 +42,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -86,9 +87,10 @@ public final class RegionClient {
     this.metrics = metrics;
     this.loop = channels.loop();
     this.cancellableDelays = new CancellableDelays(loop);
-    this.connections =
-        new StoreConnections(config, placement::clusterId, channels, callbacks, clientId);
+
     this.directory = new RegionDirectory(placement, loop, metrics::lookedUp);
+    this.connections = new StoreConnections(
+        config, directory, placement::clusterId, channels, callbacks, clientId);
     directory.onStore(channels::addRelay);
     this.witnesses = new Witnesses(channels.localReplicas(), placement.oracle());
     this.features = new FeatureGate(this, placement.oracle());
@@ -117,6 +119,10 @@ public final class RegionClient {
 
   public RegionDirectory directory() {
     return directory;
+  }
+
+  public LeaderSearch leaderSearch() {
+    return connections.leaders();
   }
 
   public long deadlineNanos(Optional<Duration> timeout) {
@@ -275,26 +281,31 @@ public final class RegionClient {
     int failures = call.failures();
     if (!call.operation().anyReplica() || failures % 2 == 1) {
       Peer next = route.nextPeer(failures);
-      return failures == 0 ? next : avoidingFailed(route, next, failures);
+      boolean guessed = route.leader() == null || call.operation().anyReplica();
+      return failures == 0 && !guessed ? next : avoidingFailed(route, next, failures, guessed);
     }
-    return route
+    Peer any = route
         .voterOn(config.nearStore())
         .filter(near -> failures == 0 || ThreadLocalRandom.current().nextBoolean())
         .orElseGet(() -> route.anyPeer(ThreadLocalRandom.current()));
+    return avoidingFailed(route, any, failures, /* guessed= */ true);
   }
 
   /**
    * Replaces a peer whose store has just failed. Another voter holds the request until the new
    * leader is known.
+   *
+   * @param guessed whether another voter is as good a choice, so that a silent store is avoided too
    */
-  private Peer avoidingFailed(Route route, Peer next, int failures) {
+  private Peer avoidingFailed(Route route, Peer next, int failures, boolean guessed) {
     long now = System.nanoTime();
-    if (!connections.hasJustFailed(next.store(), now)) {
+    Predicate<Peer> failed = peer -> connections.hasJustFailed(peer.store(), now)
+        || (guessed && connections.isSilent(peer.store(), now));
+    if (!failed.test(next)) {
       return next;
     }
     List<Peer> others = route.region().peers().stream()
-        .filter(
-            peer -> peer.role() == PeerRole.VOTER && !connections.hasJustFailed(peer.store(), now))
+        .filter(peer -> peer.role() == PeerRole.VOTER && !failed.test(peer))
         .toList();
     return others.isEmpty() ? next : others.get(failures % others.size());
   }
@@ -367,37 +378,11 @@ public final class RegionClient {
           retry, failure, call.outcomeUnknown(), System.nanoTime(), call.deadlineNanos());
     }
     metrics.decided(decision, call.outcomeUnknown());
-    Route route = call.route();
     if (decision instanceof Decision.GiveUp giveUp) {
-      if (route != null && !closed && isMisdirected(failure) && !call.outcomeUnknown()) {
-        failAfterLookup(call, route, giveUp);
-      } else {
-        call.fail(CallFailures.exception(giveUp), deliveries);
-      }
+      call.fail(CallFailures.exception(giveUp), deliveries);
     } else if (decision instanceof Decision.Retry retry) {
       retry(call, retry);
     }
-  }
-
-  private static boolean isMisdirected(Failure failure) {
-    return failure instanceof Failure.Answered regionFailure
-        && regionFailure.error() instanceof RegionError.Misdirected;
-  }
-
-  /** Only PD can tell whether the whole cluster was replaced, or just the store at an address. */
-  private void failAfterLookup(RegionCall<?> call, Route route, Decision.GiveUp giveUp) {
-    Future<?> timer = parkUntilDeadline(call, giveUp.message());
-    Futures.onComplete(directory.refresh(route.region()), (done, failure) -> {
-      timer.cancel(false);
-      if (parked.remove(call)) {
-        reject(
-            call,
-            failure != null && CallFailures.isPermanent(failure)
-                ? CallFailures.ofPlacement(failure)
-                : CallFailures.exception(giveUp));
-      }
-    });
-    rejectIfClosed(call);
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.quorate.client.call;
 
 import io.quorate.client.ClientConfig;
+import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.store.ClientLoad;
+import io.quorate.client.store.LeaderSearch;
 import io.quorate.client.store.StoreConnection;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.model.StoreDescriptor;
@@ -23,6 +25,7 @@ final class StoreConnections implements AutoCloseable {
   private final ChannelFactory channels;
   private final Executor callbacks;
   private final long clientId;
+  private final LeaderSearch leaders;
   private final Map<StoreId, StoreConnection> connections = new ConcurrentHashMap<>();
   private final ClientLoad load = new ClientLoad();
   private volatile boolean closed;
@@ -33,11 +36,13 @@ final class StoreConnections implements AutoCloseable {
    */
   StoreConnections(
       ClientConfig config,
+      RegionDirectory directory,
       LongSupplier clusterId,
       ChannelFactory channels,
       Executor callbacks,
       long clientId) {
     this.config = config;
+    this.leaders = new VoterQueries(directory, this);
     this.clusterId = clusterId;
     this.channels = channels;
     this.callbacks = callbacks;
@@ -71,6 +76,16 @@ final class StoreConnections implements AutoCloseable {
     return known != null && known.hasJustFailed(nowNanos);
   }
 
+  /** See {@link StoreConnection#isSilent}. */
+  boolean isSilent(StoreId store, long nowNanos) {
+    StoreConnection known = connections.get(store);
+    return known != null && known.isSilent(nowNanos);
+  }
+
+  LeaderSearch leaders() {
+    return leaders;
+  }
+
   private StoreConnection open(StoreDescriptor store) {
     Envelope envelope = Wire.clientEnvelope(clusterId.getAsLong(), clientId, store.id()).toBuilder()
         .setToIncarnation(store.incarnation())
@@ -82,7 +97,8 @@ final class StoreConnections implements AutoCloseable {
         envelope,
         config.limits(),
         callbacks,
-        load);
+        load,
+        leaders);
   }
 
   private boolean isSame(StoreDescriptor left, StoreDescriptor right) {

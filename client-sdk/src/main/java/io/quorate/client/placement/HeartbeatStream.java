@@ -99,6 +99,7 @@ public final class HeartbeatStream implements AutoCloseable {
       if (stream.isOpen()) {
         stream.send(heartbeat.setEnvelope(finder.identity().envelope()).build());
         wait.sent();
+        stream.awaitResponse();
       }
     });
   }

@@ -6,6 +6,7 @@ import io.quorate.auth.AuthError;
 import io.quorate.client.retry.Backoff;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.StatusRule;
+import io.quorate.client.transport.Unary;
 import io.quorate.concurrent.Futures;
 import io.quorate.proto.PlacementError;
 import java.util.Optional;
@@ -35,6 +36,13 @@ final class LeaderCall<Q, A> {
   private final long deadlineNanos;
   private final CompletableFuture<A> result = new CompletableFuture<>();
   private int failures;
+  private final LeaderWait wait;
+
+  /**
+   * Counts the requests and the changes of leader. The responses to earlier requests are ignored.
+   */
+  private int generation;
+
   private boolean metOtherCluster;
 
   /** Whether a leader may have executed an attempt. */
@@ -58,6 +66,7 @@ final class LeaderCall<Q, A> {
     this.method = method;
     this.request = request;
     this.errorOf = errorOf;
+    this.wait = new LeaderWait(finder, loop, this::followSuccessor);
     this.trace = config.tracer().current();
     this.deadlineNanos = System.nanoTime() + config.requestTimeout().toNanos();
   }
@@ -88,6 +97,7 @@ final class LeaderCall<Q, A> {
   }
 
   void fail(PlacementException failure) {
+    wait.cancel();
     open.remove(this);
     result.completeExceptionally(failure);
   }
@@ -111,18 +121,34 @@ final class LeaderCall<Q, A> {
         }));
   }
 
+  private void followSuccessor() {
+    generation++;
+    outcomeUnknown = true;
+    guarded(this::attempt);
+  }
+
   private void request(Endpoint leader) {
     long remaining = deadlineNanos - System.nanoTime();
     if (remaining <= 0) {
       again(lastFailure);
       return;
     }
+    int ownGeneration = ++generation;
+    wait.begin(leader);
     long timeout = config.timeoutNanos(failures);
     boolean namesCluster = finder.identity().clusterId() != 0;
     Futures.onComplete(
         Unary.call(
             finder.channel(leader), method, request.get(), Math.min(remaining, timeout), trace),
         (response, failure) -> guarded(() -> {
+          if (ownGeneration != generation) {
+            return;
+          }
+          if (failure == null) {
+            wait.onResponse();
+          } else {
+            wait.cancel();
+          }
           if (failure != null) {
             Status status = Status.fromThrowable(failure);
             Optional<AuthError> denied = AuthError.of(String.valueOf(status.getDescription()))

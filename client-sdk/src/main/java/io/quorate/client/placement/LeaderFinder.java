@@ -1,9 +1,11 @@
 package io.quorate.client.placement;
 
 import io.grpc.Status;
+import io.quorate.client.relay.Probe;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
+import io.quorate.client.transport.Unary;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.PlacementTraffic;
@@ -27,6 +29,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,9 @@ final class LeaderFinder {
 
   /** A client must know added members before its leader fails. */
   private static final long REFRESH_SECONDS = 10;
+
+  /** Minimum time between two requests for the successor of a silent leader. */
+  private static final long SUCCESSOR_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(70);
 
   private final PlacementClientConfig config;
   private final ChannelFactory factory;
@@ -56,6 +62,15 @@ final class LeaderFinder {
   private volatile List<PlacementMember> lastMembers = List.of();
   private @Nullable Endpoint leader;
   private @Nullable Endpoint suspect;
+
+  /** The member that has kept a caller waiting, and has not responded since. */
+  private @Nullable Endpoint silent;
+
+  private long successorRequestedNanos = System.nanoTime();
+
+  /** The term of the response that has last named a leader. */
+  private long term;
+
   private @Nullable CompletableFuture<Endpoint> search;
   private @Nullable ScheduledFuture<?> refreshing;
   private @Nullable Object loggedFailure;
@@ -124,7 +139,10 @@ final class LeaderFinder {
     search = found;
     Futures.onComplete(queryAll(), (round, failure) -> {
       search = null;
-      if (round != null && round.leader() != null) {
+      if (leader != null && (round == null || round.best().getTerm() < term)) {
+        // A successor was found during the search.
+        found.complete(leader);
+      } else if (round != null && round.leader() != null) {
         if (!round.leader().equals(suspect)) {
           LOG.debug(
               "PD leader found: leader={} term={}", round.leader(), round.best().getTerm());
@@ -132,6 +150,7 @@ final class LeaderFinder {
         suspect = null;
         failedRounds = 0;
         leader = round.leader();
+        term = round.best().getTerm();
         startRefreshing();
         found.complete(round.leader());
       } else {
@@ -157,13 +176,8 @@ final class LeaderFinder {
 
   private void refresh() {
     if (leader != null && !closed) {
-      Futures.ignore(Unary.call(
-              channel(leader),
-              PlacementServiceGrpc.getMembersMethod(),
-              MembersRequest.newBuilder().setEnvelope(identity.envelope()).build(),
-              config.timeoutNanos(0),
-              /* trace= */ "")
-          .thenAccept(response -> {
+      Futures.ignore(
+          requestMembers(channel(leader), config.timeoutNanos(0)).thenAccept(response -> {
             if (!closed && response.getEnvelope().getClusterId() == identity.clusterId()) {
               learnMembers(response);
             }
@@ -203,16 +217,9 @@ final class LeaderFinder {
    */
   CompletableFuture<List<Long>> unavailable() {
     return members().thenCompose(known -> {
-      MembersRequest request =
-          MembersRequest.newBuilder().setEnvelope(identity.envelope()).build();
       List<CompletableFuture<Optional<Long>>> pending = new ArrayList<>();
       for (PlacementMember member : known.getMembersList()) {
-        pending.add(Unary.call(
-                channel(endpointOf(member)),
-                PlacementServiceGrpc.getMembersMethod(),
-                request,
-                config.timeoutNanos(0),
-                /* trace= */ "")
+        pending.add(requestMembers(channel(endpointOf(member)), config.timeoutNanos(0))
             .handle((response, failure) -> response != null
                     && response.getLeaderId() != 0
                     && response.getLeaderId() == known.getLeaderId()
@@ -239,6 +246,9 @@ final class LeaderFinder {
         if (!channels.containsKey(named)) {
           refresh();
         }
+      } else {
+        // The leader's address may have led to a server without a member.
+        onMisdirected(endpoint);
       }
     }
   }
@@ -253,6 +263,100 @@ final class LeaderFinder {
     if (channel != null) {
       channel.channel().resetConnectBackoff();
     }
+  }
+
+  boolean isSilent(Endpoint member) {
+    return member.equals(silent);
+  }
+
+  void onResponse(Endpoint member) {
+    if (isSilent(member)) {
+      silent = null;
+    }
+  }
+
+  /**
+   * Returns whether another member is known to lead instead of one that does not respond. If not,
+   * asks the others.
+   */
+  boolean isReplaced(Endpoint waitedFor) {
+    if (leader != null && !leader.equals(waitedFor)) {
+      return true;
+    }
+    silent = waitedFor;
+    long now = System.nanoTime();
+    if (!closed && now - successorRequestedNanos >= SUCCESSOR_PAUSE_NANOS) {
+      successorRequestedNanos = now;
+      lastMembers.stream()
+          .map(this::endpointOf)
+          .filter(member -> !member.equals(waitedFor))
+          .forEach(member -> Futures.onComplete(
+              requestMembers(channel(member), config.timeoutNanos(0)), (response, failure) -> {
+                if (response != null) {
+                  followSuccessor(waitedFor, response);
+                }
+              }));
+    }
+    return false;
+  }
+
+  private void followSuccessor(Endpoint waitedFor, MembersResponse response) {
+    if (closed
+        || response.getEnvelope().getClusterId() != identity.clusterId()
+        || response.getTerm() < term) {
+      return;
+    }
+    Endpoint named = leaderOf(response);
+    if (named != null && !named.equals(waitedFor)) {
+      leader = named;
+      term = response.getTerm();
+    }
+  }
+
+  private CompletableFuture<MembersResponse> requestMembers(LoopChannel member, long timeoutNanos) {
+    return Unary.call(
+        member,
+        PlacementServiceGrpc.getMembersMethod(),
+        MembersRequest.newBuilder().setEnvelope(identity.envelope()).build(),
+        timeoutNanos,
+        /* trace= */ "");
+  }
+
+  private @Nullable Endpoint leaderOf(MembersResponse response) {
+    learnMembers(response);
+    Endpoint found = null;
+    for (PlacementMember member : response.getMembersList()) {
+      if (member.getMemberId() == response.getLeaderId() && response.getLeaderId() != 0) {
+        found = endpointOf(member);
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns whether a response comes from another cluster, or from another member than the one with
+   * this address.
+   */
+  private boolean isMisdirected(Endpoint address, MembersResponse response) {
+    long theirs = response.getEnvelope().getClusterId();
+    long ours = identity.clusterId();
+    List<Long> atAddress = response.getMembersList().stream()
+        .filter(member -> address
+            .toString()
+            .equals(factory.isPeer() ? PlacementTraffic.peerAddress(member) : member.getAddress()))
+        .map(PlacementMember::getMemberId)
+        .toList();
+    return (ours != 0 && theirs != 0 && ours != theirs)
+        || (response.getMemberId() != 0
+            && !atAddress.isEmpty()
+            && !atAddress.contains(response.getMemberId()));
+  }
+
+  private void onMisdirected(Endpoint address) {
+    Probe.onMisdirected(
+        channel(address).channel(),
+        (other, timeout) -> requestMembers(new LoopChannel(other, loop), timeout.toNanos())
+            .handle((response, failure) -> response != null && !isMisdirected(address, response)));
   }
 
   void close() {
@@ -328,18 +432,11 @@ final class LeaderFinder {
     Map<Endpoint, LoopChannel> requested = new LinkedHashMap<>(channels);
     round.waiting = requested.size();
     round.requestCount = requested.size();
-    MembersRequest request =
-        MembersRequest.newBuilder().setEnvelope(identity.envelope()).build();
+
     requested.forEach((endpoint, channel) -> {
       channel.channel().resetConnectBackoff();
       Futures.onComplete(
-          Unary.call(
-              channel,
-              PlacementServiceGrpc.getMembersMethod(),
-              request,
-              config.timeoutNanos(failedRounds),
-              /* trace= */ ""),
-          (response, failure) -> {
+          requestMembers(channel, config.timeoutNanos(failedRounds)), (response, failure) -> {
             if (failure != null) {
               Status status = Status.fromThrowable(failure);
               round.failed(endpoint, factory.explain(status));
@@ -361,6 +458,7 @@ final class LeaderFinder {
     private final CompletableFuture<Round> result = new CompletableFuture<>();
     private final StringJoiner failures = new StringJoiner("; ");
     private final Set<Endpoint> foreign = new HashSet<>();
+    private final Set<Long> responded = new HashSet<>();
     private int requestCount;
     private int waiting;
     private @Nullable MembersResponse best;
@@ -376,6 +474,9 @@ final class LeaderFinder {
     }
 
     void onResponse(Endpoint endpoint, MembersResponse response) {
+      if (!closed && isMisdirected(endpoint, response)) {
+        onMisdirected(endpoint);
+      }
       long theirs = response.getEnvelope().getClusterId();
       long ours = identity.clusterId();
       if (ours != 0 && theirs != 0 && ours != theirs) {
@@ -388,6 +489,7 @@ final class LeaderFinder {
       if (ours == 0 && theirs != 0) {
         identity = identity.inCluster(theirs);
       }
+      responded.add(response.getMemberId());
       if (best == null || response.getTerm() >= best.getTerm()) {
         best = response;
         candidate = leaderOf(response);
@@ -398,9 +500,12 @@ final class LeaderFinder {
     private void oneLess() {
       waiting--;
       MembersResponse seen = best;
-      if (seen != null && (waiting == 0 || (candidate != null && !candidate.equals(suspect)))) {
+      if (seen != null
+          && (waiting == 0
+              || isMajority(seen)
+              || (candidate != null && !candidate.equals(suspect)))) {
         result.complete(new Round(candidate, seen));
-      } else if (waiting == 0 && isReplaced()) {
+      } else if (waiting == 0 && isClusterReplaced()) {
         result.completeExceptionally(new PlacementException(
             PlacementError.Code.WRONG_CLUSTER,
             "no placement driver belongs to this cluster (" + failures
@@ -413,23 +518,21 @@ final class LeaderFinder {
       }
     }
 
+    /** A silent member must not delay the round. It can lead only with the vote of one of these. */
+    private boolean isMajority(MembersResponse newest) {
+      return 2
+              * newest.getMembersList().stream()
+                  .filter(member -> responded.contains(member.getMemberId()))
+                  .count()
+          > newest.getMembersCount();
+    }
+
     /**
      * Returns whether another cluster has taken this one's place, given that no own member
      * responds. A single address may just have been reused while the other members are down.
      */
-    private boolean isReplaced() {
+    private boolean isClusterReplaced() {
       return 2 * foreign.size() > requestCount || foreign.containsAll(config.endpoints());
-    }
-
-    private @Nullable Endpoint leaderOf(MembersResponse response) {
-      learnMembers(response);
-      Endpoint found = null;
-      for (PlacementMember member : response.getMembersList()) {
-        if (member.getMemberId() == response.getLeaderId() && response.getLeaderId() != 0) {
-          found = endpointOf(member);
-        }
-      }
-      return found;
     }
   }
 }

@@ -58,6 +58,7 @@ final class LeaderStream<Q, A> {
   private final MethodDescriptor<Q, A> method;
   private final Function<A, PlacementError> errorOf;
   private final Handler<A> handler;
+  private final LeaderWait wait;
 
   private @Nullable ClientCall<Q, A> call;
   private @Nullable Endpoint endpoint;
@@ -80,6 +81,7 @@ final class LeaderStream<Q, A> {
     this.method = method;
     this.errorOf = errorOf;
     this.handler = handler;
+    this.wait = new LeaderWait(finder, loop, this::followSuccessor);
   }
 
   void start() {
@@ -106,6 +108,22 @@ final class LeaderStream<Q, A> {
     current.sendMessage(message);
   }
 
+  /**
+   * Declares that a response is due. If none comes, the stream moves to a new leader as soon as
+   * there is one.
+   */
+  void awaitResponse() {
+    Endpoint to = endpoint;
+    if (to != null && call != null) {
+      wait.begin(to);
+    }
+  }
+
+  private void followSuccessor() {
+    failures = 0;
+    drop("another member leads", /* pause= */ false);
+  }
+
   /** Ends the sending side. Responses still arrive. */
   void halfClose() {
     ClientCall<Q, A> current = call;
@@ -128,6 +146,7 @@ final class LeaderStream<Q, A> {
 
   void close() {
     wanted = false;
+    wait.cancel();
     generation++;
     cancel("closed");
   }
@@ -151,6 +170,7 @@ final class LeaderStream<Q, A> {
 
   private void open(Endpoint leader, int ownGeneration) {
     endpoint = leader;
+    wait.begin(leader);
     ClientCall<Q, A> opening =
         finder.channel(leader).channel().newCall(method, CallOptions.DEFAULT);
     call = opening;
@@ -175,6 +195,7 @@ final class LeaderStream<Q, A> {
   private void becomeReady() {
     if (!opened) {
       opened = true;
+      wait.cancel();
       handler.opened();
     }
     handler.ready();
@@ -248,6 +269,7 @@ final class LeaderStream<Q, A> {
       if (current != null) {
         current.request(1);
       }
+      wait.onResponse();
       PlacementError error = errorOf.apply(message);
       Endpoint from = endpoint;
       if (error.getCode() == PlacementError.Code.NOT_LEADER && from != null) {

@@ -272,6 +272,9 @@ public final class OracleClient {
         && stream.isReady()) {
       sendBatch();
     }
+    if (!inFlight.isEmpty()) {
+      stream.awaitResponse();
+    }
   }
 
   private void sendBatch() {

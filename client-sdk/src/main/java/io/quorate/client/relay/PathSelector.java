@@ -101,12 +101,25 @@ public final class PathSelector implements AutoCloseable {
    * has begun.
    */
   public void suspect(String address) {
-    Search fresh = new Search(address);
-    Search running = searches.putIfAbsent(address, fresh);
+    search(new Search(address, Optional.empty()));
+  }
+
+  /**
+   * Same, for an address that has led to another process. Only the expected one passes its probes.
+   */
+  void onMisdirected(String address, Probe.Check expected) {
+    search(new Search(address, Optional.of(expected)));
+  }
+
+  private void search(Search fresh) {
+    Search running = searches.putIfAbsent(fresh.address, fresh);
     if (running == null) {
       later(Duration.ZERO, fresh::round);
     } else {
       running.neededNanos = System.nanoTime();
+      if (fresh.expected.isPresent()) {
+        running.expected = fresh.expected;
+      }
     }
   }
 
@@ -133,7 +146,8 @@ public final class PathSelector implements AutoCloseable {
       String address, Optional<String> relay, Duration timeout) {
     return closed
         ? CompletableFuture.completedFuture(false)
-        : Probe.send(probes.apply(address).open(relay), timeout);
+        : Probe.send(
+            probes.apply(address).open(relay), timeout, expectedAt(address).orElse(Probe::ping));
   }
 
   /** Same as {@link #suspect}, if a channel to the address is open. */
@@ -171,6 +185,10 @@ public final class PathSelector implements AutoCloseable {
     return search == null ? Path.DIRECT : search.path;
   }
 
+  private Optional<Probe.Check> expectedAt(String address) {
+    return Optional.ofNullable(searches.get(address)).flatMap(search -> search.expected);
+  }
+
   void forget(SwitchingChannel channel) {
     channels.remove(channel);
   }
@@ -200,9 +218,10 @@ public final class PathSelector implements AutoCloseable {
       all = new ArrayList<>(candidates);
     }
     // A candidate that is only suspect stays: several addresses can become suspect at once.
+    // So does one that leads to another process, which may be a server of this cluster.
     all.removeIf(candidate -> candidate.equals(target)
         || candidate.equals(self)
-        || !pathTo(candidate).equals(Path.DIRECT));
+        || (!pathTo(candidate).equals(Path.DIRECT) && expectedAt(candidate).isEmpty()));
     Collections.shuffle(all);
     return all.subList(0, Math.min(all.size(), RELAYS_PER_ROUND));
   }
@@ -223,7 +242,11 @@ public final class PathSelector implements AutoCloseable {
     private volatile long switchedNanos;
     private volatile long neededNanos = System.nanoTime();
 
-    Search(String address) {
+    /** Present if the address has led to another process. */
+    private volatile Optional<Probe.Check> expected;
+
+    Search(String address, Optional<Probe.Check> expected) {
+      this.expected = expected;
       this.address = address;
     }
 

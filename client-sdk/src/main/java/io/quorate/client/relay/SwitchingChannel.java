@@ -90,6 +90,15 @@ final class SwitchingChannel extends ManagedChannel {
   }
 
   @Override
+  public void enterIdle() {
+    current.enterIdle();
+  }
+
+  void onMisdirected(Probe.Check expected) {
+    paths.onMisdirected(address, expected);
+  }
+
+  @Override
   public synchronized ManagedChannel shutdown() {
     if (isConnecting()) {
       abandoned = true;

@@ -20,7 +20,6 @@ import io.quorate.model.RegionError;
  */
 @Api
 public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
-  private static final int MISDIRECTIONS_MAX = 5;
 
   /**
    * Returns the defaults: delays of 2 to 100 ms for routing and 5 to 250 ms for unavailable stores,
@@ -46,11 +45,7 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
     if (failure instanceof Failure.Overloaded) {
       return giveUp(unknown, Verdict.BUSY, failure.message());
     }
-    if (failure instanceof Failure.Answered regionFailure
-        && regionFailure.error() instanceof RegionError.Misdirected
-        && attempt.failures() >= MISDIRECTIONS_MAX) {
-      return giveUp(unknown, Verdict.NOT_DONE, failure.message());
-    }
+
     Retry retry = failure instanceof Failure.Answered regionFailure
         ? afterRegionError(attempt, regionFailure.error(), jitter)
         : afterServerError(attempt, jitter);

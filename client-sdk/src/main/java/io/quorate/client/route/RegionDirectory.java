@@ -14,6 +14,7 @@ import io.quorate.model.StoreId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -105,6 +106,33 @@ public final class RegionDirectory implements AutoCloseable {
     synchronized (this) {
       table = table.withLeader(region, leader);
     }
+  }
+
+  /** Records the leaders that replicas have named, unless a later term is known. */
+  public synchronized void learnLeaders(List<Route> named) {
+    if (named.isEmpty()) {
+      return;
+    }
+    table = table.with(named);
+    for (Route route : named) {
+      // A leader that an error has named is recorded without its term, and may be older.
+      Route known = table.find(route.region().range().start());
+      if (known != null
+          && known.term() == route.term()
+          && !Objects.equals(known.leader(), route.leader())) {
+        table = table.withLeader(route.region(), route.leader());
+      }
+    }
+  }
+
+  /**
+   * Returns whether the region with this key has a known leader on another store than the given
+   * one.
+   */
+  public boolean isLedElsewhere(Bytes key, StoreId store) {
+    Route route = table.find(key);
+    Peer leader = route == null ? null : route.leader();
+    return leader != null && !leader.store().equals(store);
   }
 
   /** Forgets the leader of a region if it is still the given replica. */

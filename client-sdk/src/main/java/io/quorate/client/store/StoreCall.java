@@ -2,8 +2,10 @@ package io.quorate.client.store;
 
 import io.quorate.api.Internal;
 import io.quorate.client.retry.Failure;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,20 @@ public abstract class StoreCall {
   /** Returns the id of the region that this attempt is sent to. */
   protected long regionId() {
     return 0;
+  }
+
+  /** Returns the region that this attempt is sent to. */
+  protected Optional<RegionDescriptor> region() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether the request can leave its silent store for another one.
+   *
+   * @param sent whether that store may still execute it
+   */
+  protected boolean canBeRedirected(boolean sent) {
+    return false;
   }
 
   /** Returns whether the request passes a burst, since it keeps or releases a lease or a lock. */

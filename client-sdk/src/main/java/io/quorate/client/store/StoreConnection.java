@@ -8,6 +8,7 @@ import io.quorate.api.Internal;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.RequestBatch;
@@ -16,13 +17,17 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +65,8 @@ public final class StoreConnection implements AutoCloseable {
   private final StoreDescriptor store;
   private final LoopChannel channel;
   private final ScheduledExecutorService loop;
-  private final Envelope envelope;
+  private final StoreLink link;
+  private final SilenceMonitor silence;
   private final StoreLimits limits;
   private final Executor executor;
   private final Failure tooLate;
@@ -97,7 +103,7 @@ public final class StoreConnection implements AutoCloseable {
       Envelope envelope,
       StoreLimits limits,
       Executor executor) {
-    this(store, channel, envelope, limits, executor, new ClientLoad());
+    this(store, channel, envelope, limits, executor, new ClientLoad(), LeaderSearch.NONE);
   }
 
   /**
@@ -114,11 +120,13 @@ public final class StoreConnection implements AutoCloseable {
       Envelope envelope,
       StoreLimits limits,
       Executor executor,
-      ClientLoad load) {
+      ClientLoad load,
+      LeaderSearch search) {
     this.store = store;
     this.channel = channel;
     this.loop = channel.loop();
-    this.envelope = envelope;
+    this.link = new StoreLink(channel, envelope);
+    this.silence = SilenceMonitor.ofRequests(store.id(), link, search, new PendingCalls());
     this.limits = limits;
     this.executor = executor;
     this.tooLate = new Failure.Overloaded("requests for store " + store.id()
@@ -133,6 +141,15 @@ public final class StoreConnection implements AutoCloseable {
 
   public StoreDescriptor store() {
     return store;
+  }
+
+  public StoreLink link() {
+    return link;
+  }
+
+  /** See {@link SilenceMonitor#isSilent}. */
+  public boolean isSilent(long nowNanos) {
+    return silence.isSilent(nowNanos);
   }
 
   /** Returns the number of waiting and sent requests. */
@@ -220,6 +237,9 @@ public final class StoreConnection implements AutoCloseable {
   }
 
   private void enqueue(StoreCall call) {
+    if (isIdle()) {
+      silence.onWaiting(System.nanoTime());
+    }
     waiting.add(call);
     call.kind = RequestKind.of(call);
     sendPolicy.queued(call.kind, call.bytes, call.sinceNanos);
@@ -268,7 +288,9 @@ public final class StoreConnection implements AutoCloseable {
         loop,
         () -> {
           if (ownGeneration == generation && !connected) {
-            broken("no connection within " + limits.connectTimeout().toMillis() + " ms");
+            broken(
+                "no connection within " + limits.connectTimeout().toMillis() + " ms",
+                /* mayBeExecuted= */ true);
           }
         },
         limits.connectTimeout().toMillis(),
@@ -289,7 +311,7 @@ public final class StoreConnection implements AutoCloseable {
         delays.runBy(now + delay);
         return;
       }
-      RequestBatch.Builder batch = RequestBatch.newBuilder().setEnvelope(envelope);
+      RequestBatch.Builder batch = RequestBatch.newBuilder().setEnvelope(link.envelope());
       int bytes = 0;
       while (canSend() && batch.getRequestsCount() < limits.maxBatchRequests()) {
         StoreCall call = waiting.element();
@@ -320,6 +342,10 @@ public final class StoreConnection implements AutoCloseable {
     return !waiting.isEmpty() && inFlight.size() < limits.maxInFlight();
   }
 
+  private boolean isIdle() {
+    return waiting.isEmpty() && inFlight.size() == 0;
+  }
+
   private StoreCall dequeue() {
     StoreCall call = waiting.remove();
     sendPolicy.dequeued(call.kind, call.bytes);
@@ -337,8 +363,17 @@ public final class StoreConnection implements AutoCloseable {
 
   private void received(ResponseBatch batch) {
     List<Response> responses = batch.getResponsesList();
+    if (!responses.isEmpty() && responses.get(0).getRegionError().hasMisdirected()) {
+      // That store has refused the envelope, and so all requests of the stream.
+      link.onMisdirected();
+      broken(
+          "Misdirected: " + responses.get(0).getRegionError().getMessage(),
+          /* mayBeExecuted= */ false);
+      return;
+    }
     @Nullable StoreCall[] calls = new StoreCall[responses.size()];
     long now = System.nanoTime();
+    silence.onReceived(now);
     sendPolicy.storeIsBusy(batch.getBusy());
     for (int i = 0; i < calls.length; i++) {
       // Null if the request has timed out; the response is then dropped.
@@ -369,7 +404,7 @@ public final class StoreConnection implements AutoCloseable {
     }
   }
 
-  private void broken(String reason) {
+  private void broken(String reason, boolean mayBeExecuted) {
     String message = "store " + store.id() + " at " + store.clientAddress() + ": " + reason;
     if (!message.equals(lastLoggedCause)) {
       lastLoggedCause = message;
@@ -385,8 +420,7 @@ public final class StoreConnection implements AutoCloseable {
     avoidedUntilNanos = System.nanoTime() + AVOID_NANOS;
     takeArrivals();
     failAll(
-        new Failure.Broken(/* sent= */ true, message),
-        new Failure.Broken(/* sent= */ false, message));
+        new Failure.Broken(mayBeExecuted, message), new Failure.Broken(/* sent= */ false, message));
     deliver();
   }
 
@@ -467,6 +501,55 @@ public final class StoreConnection implements AutoCloseable {
     flush();
   }
 
+  /** The sent and the waiting requests. Those in the windows' queues follow as these leave. */
+  private final class PendingCalls implements SilenceMonitor.Waiters {
+    @Override
+    public boolean isEmpty() {
+      return isIdle();
+    }
+
+    @Override
+    public Collection<RegionDescriptor> regions() {
+      Map<Long, RegionDescriptor> regions = new HashMap<>();
+      Consumer<StoreCall> add =
+          call -> call.region().ifPresent(region -> regions.put(call.regionId(), region));
+      inFlight.forEach(add);
+      waiting.forEach(add);
+      return regions.values();
+    }
+
+    @Override
+    public void redirect() {
+      List<StoreCall> sent = new ArrayList<>();
+      inFlight.forEach(sent::add);
+      for (StoreCall call : sent) {
+        if (call.canBeRedirected(/* sent= */ true)) {
+          end(call.requestId);
+          leave(call, /* sent= */ true);
+        }
+      }
+      // Each request that leaves may add one from a window's queue.
+      List<StoreCall> kept = new ArrayList<>();
+      while (!waiting.isEmpty()) {
+        if (waiting.element().canBeRedirected(/* sent= */ false)) {
+          leave(dequeue(), /* sent= */ false);
+        } else {
+          kept.add(waiting.remove());
+        }
+      }
+      waiting.addAll(kept);
+      flush();
+    }
+
+    private void leave(StoreCall call, boolean sent) {
+      release(call, System.nanoTime());
+      call.failed(
+          new Failure.Broken(
+              sent, "store " + store.id() + " at " + store.clientAddress() + " does not respond"),
+          deliveries);
+    }
+  }
+
   /** Handles the events of one generation of the stream. Events of older ones are ignored. */
   private final class Listener extends ClientCall.Listener<ResponseBatch> {
     private final int ownGeneration;
@@ -496,7 +579,9 @@ public final class StoreConnection implements AutoCloseable {
     public void onClose(Status status, Metadata trailers) {
       if (ownGeneration == generation) {
         String description = status.getDescription();
-        broken(status.getCode() + (description == null ? "" : " " + description));
+        broken(
+            status.getCode() + (description == null ? "" : " " + description),
+            /* mayBeExecuted= */ true);
       }
     }
   }

@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -20,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.api.Internal;
 import io.quorate.model.KeepAlive;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class IoThreads implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
+  private static final int TCP_PROBE_SECONDS = 30;
 
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup group;
@@ -97,6 +100,23 @@ public final class IoThreads implements AutoCloseable {
     return serve(builder)
         .channelFactory(() -> withKeepAlive(
             epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel(), keepAlive));
+  }
+
+  /**
+   * Like {@link #serve(NettyServerBuilder, KeepAlive)}. Without times, the port keeps its
+   * connections as etcd does: gRPC pings after two hours, and TCP's probes find a machine that has
+   * vanished. The kernel of a paused client responds to these.
+   */
+  public NettyServerBuilder serve(NettyServerBuilder builder, Optional<KeepAlive> pings) {
+    if (pings.isPresent()) {
+      return serve(builder, pings.get());
+    }
+    // gRPC turns TCP's probes on. Without epoll, they keep the times of the operating system.
+    return epoll
+        ? serve(builder)
+            .withChildOption(EpollChannelOption.TCP_KEEPIDLE, TCP_PROBE_SECONDS)
+            .withChildOption(EpollChannelOption.TCP_KEEPINTVL, TCP_PROBE_SECONDS)
+        : serve(builder);
   }
 
   /** Lets a new port close the connections of clients that do not respond to pings. */

@@ -8,6 +8,7 @@ import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.WatchErrors;
@@ -15,6 +16,7 @@ import io.quorate.model.Wire;
 import io.quorate.proto.WatchCreate;
 import io.quorate.proto.WatchResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -224,6 +226,22 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     } else {
       seek();
       session.endWithoutMemory(error.message());
+    }
+  }
+
+  @Override
+  public Optional<RegionDescriptor> region() {
+    return Optional.ofNullable(route).map(Route::region);
+  }
+
+  @Override
+  public void onSilent() {
+    Peer silent = peer;
+    if (phase == Phase.LISTENING
+        && silent != null
+        && client.directory().isLedElsewhere(part.range().start(), silent.store())) {
+      leaveStream();
+      failed(new Failure.Broken(/* sent= */ true, "store " + silent.store() + " does not respond"));
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.retry.RetryPolicy;
 import io.quorate.client.route.RegionDirectory;
+import io.quorate.client.store.LeaderSearch;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.concurrent.Futures;
 import io.quorate.memory.ShrinkingMap;
@@ -57,6 +58,7 @@ public final class WatchClient implements AutoCloseable {
       Executor callbacks) {}
 
   private final Surroundings context;
+  private final LeaderSearch leaders;
   private final ScheduledExecutorService loop;
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
   private final Set<WatchSession> sessions = ShrinkingMap.newSet();
@@ -76,15 +78,20 @@ public final class WatchClient implements AutoCloseable {
   private boolean closed;
 
   public WatchClient(Surroundings context) {
-    this(context, new AtomicLong());
+    this(context, LeaderSearch.NONE, new AtomicLong());
+  }
+
+  public WatchClient(Surroundings context, LeaderSearch leaders) {
+    this(context, leaders, new AtomicLong());
   }
 
   /** Creates a client whose watches share the limit of buffered bytes with those of another one. */
-  public WatchClient(Surroundings context, WatchClient other) {
-    this(context, other.bufferedBytes);
+  public WatchClient(Surroundings context, LeaderSearch leaders, WatchClient other) {
+    this(context, leaders, other.bufferedBytes);
   }
 
-  private WatchClient(Surroundings context, AtomicLong bufferedBytes) {
+  private WatchClient(Surroundings context, LeaderSearch leaders, AtomicLong bufferedBytes) {
+    this.leaders = leaders;
     this.bufferedBytes = bufferedBytes;
     this.context = context;
     this.loop = context.channels().loop();
@@ -294,8 +301,8 @@ public final class WatchClient implements AutoCloseable {
             .setToIncarnation(store.incarnation())
             .setUser(context.user())
             .build();
-    WatchStream fresh =
-        new WatchStream(store, context.channels().openToStore(store, loop), envelope, () -> {});
+    WatchStream fresh = new WatchStream(
+        store, context.channels().openToStore(store, loop), envelope, leaders, () -> {});
     streams.put(store.id(), fresh);
     if (known != null) {
       known.close();

@@ -7,10 +7,15 @@ import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.client.RefusedException;
 import io.quorate.client.retry.Failure;
+import io.quorate.client.store.LeaderSearch;
+import io.quorate.client.store.SilenceMonitor;
+import io.quorate.client.store.StoreLink;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.client.transport.StatusRule;
 import io.quorate.memory.ShrinkingMap;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
+import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.WatchErrors;
 import io.quorate.model.Wire;
@@ -22,9 +27,12 @@ import io.quorate.proto.WatchRequest;
 import io.quorate.proto.WatchResponse;
 import io.quorate.proto.WatchResponseBatch;
 import io.quorate.proto.WatchServiceGrpc;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +55,12 @@ final class WatchStream {
 
     /** The store has no memory for the watch. */
     void onNoMemory(RegionError error);
+
+    /** Returns the region of the watch. */
+    Optional<RegionDescriptor> region();
+
+    /** Called while the store is silent. The watch leaves if another store can serve it. */
+    void onSilent();
 
     /** The stream has ended with a status that every retry would receive. */
     void onRefused(RefusedException refusal);
@@ -76,7 +90,8 @@ final class WatchStream {
 
   private final StoreDescriptor store;
   private final LoopChannel channel;
-  private final Envelope envelope;
+  private final StoreLink link;
+  private final SilenceMonitor silence;
   private final Runnable afterMessage;
   private final Map<Long, ResponseHandler> responseHandlers = new ShrinkingMap<>();
   private final Map<Long, Group> groups = new ShrinkingMap<>();
@@ -95,10 +110,15 @@ final class WatchStream {
    * @param afterMessage called after all handlers have processed a message
    */
   WatchStream(
-      StoreDescriptor store, LoopChannel channel, Envelope envelope, Runnable afterMessage) {
+      StoreDescriptor store,
+      LoopChannel channel,
+      Envelope envelope,
+      LeaderSearch search,
+      Runnable afterMessage) {
     this.store = store;
     this.channel = channel;
-    this.envelope = envelope;
+    this.link = new StoreLink(channel, envelope);
+    this.silence = SilenceMonitor.ofWatches(store.id(), link, search, new OpenWatches());
     this.afterMessage = afterMessage;
   }
 
@@ -108,6 +128,9 @@ final class WatchStream {
 
   /** Starts a region watch and returns its id on this stream. */
   long create(WatchCreate.Builder create, ResponseHandler responseHandler) {
+    if (responseHandlers.isEmpty()) {
+      silence.onWaiting(System.nanoTime());
+    }
     long id = ++lastId;
     responseHandlers.put(id, responseHandler);
     if (create.getGroup() != 0) {
@@ -228,7 +251,7 @@ final class WatchStream {
       WatchRequest.Builder message = pendingRequests.take();
       if (!envelopeSent) {
         envelopeSent = true;
-        message.setEnvelope(envelope);
+        message.setEnvelope(link.envelope());
       }
       current.sendMessage(message.build());
     }
@@ -259,6 +282,9 @@ final class WatchStream {
     String description = status.getDescription();
     String reason = status.getCode() + (description == null ? "" : " " + description);
     end(reason);
+    if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
+      link.onMisdirected();
+    }
     List<ResponseHandler> handlers = List.copyOf(responseHandlers.values());
     removeAll();
     String message = "store " + store.id() + " at " + store.clientAddress() + ": " + reason;
@@ -279,6 +305,27 @@ final class WatchStream {
       handlers.forEach(responseHandler -> responseHandler.broken(failure));
     }
     afterMessage.run();
+  }
+
+  private final class OpenWatches implements SilenceMonitor.Waiters {
+    @Override
+    public boolean isEmpty() {
+      return responseHandlers.isEmpty();
+    }
+
+    @Override
+    public Collection<RegionDescriptor> regions() {
+      Map<RegionId, RegionDescriptor> regions = new HashMap<>();
+      responseHandlers
+          .values()
+          .forEach(watch -> watch.region().ifPresent(region -> regions.put(region.id(), region)));
+      return regions.values();
+    }
+
+    @Override
+    public void redirect() {
+      List.copyOf(responseHandlers.values()).forEach(ResponseHandler::onSilent);
+    }
   }
 
   /** Handles the events of one generation of the stream. Events of older ones are ignored. */
@@ -304,6 +351,7 @@ final class WatchStream {
       }
       current.request(1);
       receivedNanos = System.nanoTime();
+      silence.onReceived(receivedNanos);
       for (WatchResponse response : batch.getResponsesList()) {
         if (response.hasGroupProgress()) {
           onGroupProgress(response.getGroupProgress());

@@ -194,6 +194,7 @@ class StoreConnectionTest {
             limits.maxGetDelay(),
             limits.maxPutDelay()),
         Runnable::run,
-        load);
+        load,
+        LeaderSearch.NONE);
   }
 }

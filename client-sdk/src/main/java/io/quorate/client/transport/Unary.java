@@ -1,16 +1,21 @@
-package io.quorate.client.placement;
+package io.quorate.client.transport;
 
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.quorate.client.transport.LoopChannel;
+import io.quorate.api.Internal;
 import io.quorate.trace.TraceHeader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Executes a unary call as a future, which completes on the channel's loop. */
-final class Unary {
+/**
+ * Executes a unary call as a future, which completes on the channel's loop.
+ *
+ * @hidden
+ */
+@Internal
+public final class Unary {
   private Unary() {}
 
   /**
@@ -18,7 +23,7 @@ final class Unary {
    *
    * @param trace W3C traceparent; empty if the call is not traced
    */
-  static <Q, A> CompletableFuture<A> call(
+  public static <Q, A> CompletableFuture<A> call(
       LoopChannel channel,
       MethodDescriptor<Q, A> method,
       Q request,
