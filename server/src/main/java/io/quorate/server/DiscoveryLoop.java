@@ -14,6 +14,7 @@ import io.quorate.store.listen.ListenerHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
@@ -63,7 +64,7 @@ final class DiscoveryLoop {
     ListenerHost.Settings settings = new ListenerHost.Settings(
         "--listen-peer-urls",
         MESSAGE_BYTES_MAX,
-        config.store().keepAlive(),
+        Optional.of(config.store().keepAlive()),
         guard.ofIdlePort(),
         List.of());
     Step.Start start;

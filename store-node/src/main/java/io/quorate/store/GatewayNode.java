@@ -16,6 +16,7 @@ import io.quorate.health.HealthProbe;
 import io.quorate.memory.RequestMemory;
 import io.quorate.migration.ForwardingHost;
 import io.quorate.model.HostPort;
+import io.quorate.model.KeepAlive;
 import io.quorate.store.listen.AuthInterceptors;
 import io.quorate.store.listen.GrpcMetrics;
 import io.quorate.store.listen.ListenerHost;
@@ -60,6 +61,7 @@ public final class GatewayNode implements AutoCloseable {
    * @param memory memory for requests
    * @param forwarding etcd cluster that receives the calls until a migration opens this cluster;
    *     absent: none
+   * @param clientKeepAlive pings on the connections of clients; absent: etcd's defaults
    */
   public record Setup(
       HostPort listen,
@@ -70,7 +72,32 @@ public final class GatewayNode implements AutoCloseable {
       Duration progressEvery,
       Optional<ClusterKey> key,
       RequestMemory memory,
-      Optional<Forwarding> forwarding) {
+      Optional<Forwarding> forwarding,
+      Optional<KeepAlive> clientKeepAlive) {
+    /** Uses etcd's defaults for the pings of clients. */
+    public Setup(
+        HostPort listen,
+        Optional<HostPort> advertise,
+        Optional<ListenerTls> tls,
+        ClientConfig cluster,
+        int messageBytesMax,
+        Duration progressEvery,
+        Optional<ClusterKey> key,
+        RequestMemory memory,
+        Optional<Forwarding> forwarding) {
+      this(
+          listen,
+          advertise,
+          tls,
+          cluster,
+          messageBytesMax,
+          progressEvery,
+          key,
+          memory,
+          forwarding,
+          Optional.empty());
+    }
+
     /** Creates the configuration of a gateway that does not forward calls. */
     public Setup(
         HostPort listen,
@@ -151,7 +178,7 @@ public final class GatewayNode implements AutoCloseable {
         new ListenerHost.Settings(
             "--listen",
             setup.messageBytesMax(),
-            setup.cluster().transport().keepAliveOfServer(),
+            setup.clientKeepAlive(),
             new NetworkBytes(metrics, "clients"),
             AuthInterceptors.ofClients(setup.key(), setup.tls(), setup.cluster().tracer())));
     try {

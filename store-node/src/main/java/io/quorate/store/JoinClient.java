@@ -12,6 +12,7 @@ import io.quorate.proto.JoinStoreRequest;
 import io.quorate.proto.JoinStoreResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ServerMember;
+import io.quorate.store.placement.PeerAddressCache;
 import io.quorate.store.serve.EnvelopeCheck;
 import java.time.Duration;
 import java.util.List;
@@ -60,10 +61,15 @@ final class JoinClient {
    *
    * @param self with the identity from the data directory
    * @param server the claim of the server in which the store runs
+   * @param peers receives the stores that must be refused
    * @return the identity that PD confirmed, with the same incarnation
    * @throws StoreStartException if PD refuses the store, or is not reachable in time
    */
-  StoreIdentity join(StoreIdentity identity, StoreDescriptor self, Optional<ServerMember> server) {
+  StoreIdentity join(
+      StoreIdentity identity,
+      StoreDescriptor self,
+      Optional<ServerMember> server,
+      PeerAddressCache peers) {
     long deadline = System.nanoTime() + config.pdTimeout().toNanos();
     repeat(deadline, placement::members);
     long cluster = placement.clusterId();
@@ -91,6 +97,7 @@ final class JoinClient {
           ? new StoreStartException(String.valueOf(e.getMessage()), self.id().value())
           : e;
     }
+    peers.learn(response.getGivenUpList());
     StoreIdentity joined =
         identity.joined(response.getClusterId(), new StoreId(response.getStoreId()));
     placement.identify(joined.clusterId(), joined.store().value(), joined.incarnation());

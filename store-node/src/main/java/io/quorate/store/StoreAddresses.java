@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.quorate.api.Internal;
 import io.quorate.model.HostPort;
+import io.quorate.model.KeepAlive;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param peer address for other stores; port 0 selects any free one
  * @param advertisedClient address that clients use; if empty, the listener's address
  * @param advertisedPeer address that other stores use; if empty, the listener's address
+ * @param clientKeepAlive pings on the client port; if empty, it has etcd's defaults
  * @hidden
  */
 @Internal
@@ -18,7 +20,8 @@ public record StoreAddresses(
     HostPort client,
     HostPort peer,
     Optional<HostPort> advertisedClient,
-    Optional<HostPort> advertisedPeer) {
+    Optional<HostPort> advertisedPeer,
+    Optional<KeepAlive> clientKeepAlive) {
   public StoreAddresses {
     advertisedClient.ifPresent(advertised -> requireReachable("--advertise", advertised));
     advertisedPeer.ifPresent(advertised -> requireReachable("--peer-advertise", advertised));
@@ -34,6 +37,18 @@ public record StoreAddresses(
       throw new IllegalArgumentException(
           "--listen and --peer-listen are both " + client + ": use different ports");
     }
+  }
+
+  public StoreAddresses(
+      HostPort client,
+      HostPort peer,
+      Optional<HostPort> advertisedClient,
+      Optional<HostPort> advertisedPeer) {
+    this(client, peer, advertisedClient, advertisedPeer, Optional.empty());
+  }
+
+  public StoreAddresses withClientKeepAlive(Optional<KeepAlive> pings) {
+    return new StoreAddresses(client, peer, advertisedClient, advertisedPeer, pings);
   }
 
   static void requireReachable(String option, HostPort advertised) {

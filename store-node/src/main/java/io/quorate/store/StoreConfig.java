@@ -234,8 +234,21 @@ public record StoreConfig(
     return with(builder -> builder.database = sizes);
   }
 
+  /** Sets the pings on all connections. Otherwise those of clients have etcd's defaults. */
   public StoreConfig withKeepAlive(KeepAlive ofConnections) {
-    return with(builder -> builder.keepAlive = ofConnections);
+    return withKeepAlive(ofConnections, Optional.of(ofConnections));
+  }
+
+  /**
+   * Sets the pings on the connections to other processes of the cluster, and on those of clients.
+   *
+   * @hidden
+   */
+  public StoreConfig withKeepAlive(KeepAlive ofPeers, Optional<KeepAlive> ofClients) {
+    return with(builder -> {
+      builder.keepAlive = ofPeers;
+      builder.addresses = addresses.withClientKeepAlive(ofClients);
+    });
   }
 
   public StoreConfig withSpace(SpaceConfig kept) {
@@ -247,7 +260,8 @@ public record StoreConfig(
   }
 
   public StoreConfig withAddresses(StoreAddresses listening) {
-    return with(builder -> builder.addresses = listening);
+    return with(builder -> builder.addresses =
+        listening.withClientKeepAlive(listening.clientKeepAlive().or(addresses::clientKeepAlive)));
   }
 
   private StoreConfig with(Consumer<Builder> change) {

@@ -29,6 +29,7 @@ import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.engine.EngineParts;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.engine.StoreEngineConfig;
+import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.SplitLoop;
 import io.quorate.store.health.HealthMeters;
@@ -42,6 +43,7 @@ import io.quorate.store.placement.ClusterCountersStore;
 import io.quorate.store.placement.CommitLatency;
 import io.quorate.store.placement.HeartbeatLoop;
 import io.quorate.store.placement.IdleProcessors;
+import io.quorate.store.placement.LeadershipFailureReport;
 import io.quorate.store.placement.MemberReferral;
 import io.quorate.store.placement.PeerAddressCache;
 import io.quorate.store.placement.PlacementCommandLoop;
@@ -79,6 +81,9 @@ import org.slf4j.LoggerFactory;
 @Api
 public final class StoreNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
+
+  /** A store that has missed more heartbeats receives no leadership. */
+  private static final int MISSED_HEARTBEATS_MAX = 3;
 
   /** Time to tell etcd's clients that their streams must continue at another store. */
   private static final Duration STREAM_END_GRACE = Duration.ofMillis(200);
@@ -186,7 +191,7 @@ public final class StoreNode implements AutoCloseable {
     refuseDiverged(directory, known);
     placement = closeLater(PlacementClient.connect(PartConfigs.placement(config, known), channels));
     JoinClient joining = new JoinClient(placement, config, process.failure());
-    identity = joining.join(known, descriptor(known), process.owner().claim(known));
+    identity = joining.join(known, descriptor(known), process.owner().claim(known), addresses);
     memberId = joining.repeat(() -> process.owner().register(placement, identity));
 
     RegionReporter reporter = new RegionReporter();
@@ -270,7 +275,8 @@ public final class StoreNode implements AutoCloseable {
         config.limits(),
         memory,
         processors::isBusy,
-        Tenants.BY_USER_OR_CLIENT);
+        Tenants.BY_USER_OR_CLIENT,
+        region -> engine.region(region).map(RegionHost::leadership));
   }
 
   private AccessGuard accessGuard() {
@@ -357,6 +363,8 @@ public final class StoreNode implements AutoCloseable {
         new CommitLatency(metrics)
             .andThen(new SaturationReport(metrics, processors))
             .andThen(new SplitLimitsReport(config.split().limits()))
+            .andThen(
+                new LeadershipFailureReport(engine.raft()::leadershipFailures, System::nanoTime))
             .andThen(dispatch::addTo)
             .andThen(tenants::addTo)
             .andThen(readiness::addTo)
@@ -375,7 +383,7 @@ public final class StoreNode implements AutoCloseable {
         engine,
         splits,
         recovery,
-        config.raft().electionTimeout(),
+        config.raft().heartbeat().multipliedBy(MISSED_HEARTBEATS_MAX),
         heartbeats::sendFullHeartbeat);
   }
 

@@ -8,6 +8,7 @@ import io.quorate.store.listen.AuthInterceptors;
 import io.quorate.store.listen.ListenerHost;
 import io.quorate.store.listen.NetworkBytes;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
@@ -61,7 +62,7 @@ record StorePorts(
     return new ListenerHost.Settings(
         option,
         config.limits().messageBytes(),
-        config.keepAlive(),
+        config.addresses().clientKeepAlive(),
         new NetworkBytes(metrics, "clients"),
         AuthInterceptors.ofClients(
             config.key(), config.security().clients(), config.requestLog().tracer()));
@@ -71,7 +72,7 @@ record StorePorts(
     return new ListenerHost.Settings(
         option,
         PartConfigs.peerMessageBytes(),
-        config.keepAlive(),
+        Optional.of(config.keepAlive()),
         new NetworkBytes(metrics, "peers"),
         AuthInterceptors.ofPeers(config.key()));
   }

@@ -129,14 +129,15 @@ class ClientPortTest {
         (builder, keepAlive) -> builder
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)
-            .channelFactory(() -> IoThreads.withKeepAlive(new NioServerSocketChannel(), keepAlive)),
+            .channelFactory(() ->
+                IoThreads.withKeepAlive(new NioServerSocketChannel(), keepAlive.orElseThrow())),
         HostPort.parse("127.0.0.1:0"),
         Optional.empty(),
         http,
         new ListenerHost.Settings(
             "--listen",
             16 << 20,
-            KeepAlive.defaults(),
+            Optional.of(KeepAlive.defaults()),
             new NetworkBytes(new SimpleMeterRegistry(), "clients"),
             List.of()));
   }

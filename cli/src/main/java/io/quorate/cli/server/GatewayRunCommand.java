@@ -85,7 +85,8 @@ final class GatewayRunCommand implements Callable<Integer> {
         requestMemory.memory(),
         Optional.ofNullable(forwardTo)
             .map(members ->
-                new GatewayNode.Forwarding(Endpoint.parseList(members), etcdTls.transport())));
+                new GatewayNode.Forwarding(Endpoint.parseList(members), etcdTls.transport())),
+        server.clientKeepAlive());
     return new ProcessLoop(spec.commandLine())
         .run(
             "gateway",

@@ -3,6 +3,8 @@ package io.quorate.cli.server;
 import io.quorate.model.KeepAlive;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,17 +26,16 @@ final class ServerOptions {
   @Option(
       names = "--grpc-keepalive-interval",
       paramLabel = "TIME",
-      defaultValue = "2s",
       description =
-          "Time without data on a connection after which a keepalive ping is sent. Default: ${DEFAULT-VALUE}.")
-  private Duration keepAliveInterval = Duration.ZERO;
+          "Time without data on a connection after which a keepalive ping is sent. Default: 2s between the processes of the cluster, and 2h for clients, as in etcd.")
+  private @Nullable Duration keepAliveInterval;
 
   @Option(
       names = "--grpc-keepalive-timeout",
       paramLabel = "TIME",
       defaultValue = "4s",
       description =
-          "Time without a response to the ping after which a connection to another process is closed. Client connections are closed after twice this time. Default: ${DEFAULT-VALUE}.")
+          "Time without a response to the ping after which a connection to another process is closed. With --grpc-keepalive-interval, client connections are closed after twice this time. Default: ${DEFAULT-VALUE}.")
   private Duration keepAliveTimeout = Duration.ZERO;
 
   @Option(
@@ -57,7 +58,14 @@ final class ServerOptions {
   }
 
   KeepAlive keepAlive() {
-    return new KeepAlive(keepAliveInterval, keepAliveTimeout);
+    return new KeepAlive(
+        Objects.requireNonNullElse(keepAliveInterval, KeepAlive.defaults().interval()),
+        keepAliveTimeout);
+  }
+
+  /** Returns the pings of clients; empty if they have etcd's defaults. */
+  Optional<KeepAlive> clientKeepAlive() {
+    return Optional.ofNullable(keepAliveInterval).map(given -> keepAlive());
   }
 
   MetricsOptions metrics() {

@@ -183,7 +183,7 @@ public final class ServerRunCommand implements Callable<Integer> {
             PD_TIMEOUT)
         .withKey(server.key().key())
         .withWatchProgress(watches.progress())
-        .withKeepAlive(server.keepAlive())
+        .withKeepAlive(server.keepAlive(), server.clientKeepAlive())
         .withSpace(space.space());
   }
 

@@ -115,7 +115,7 @@ public final class StoreRunCommand implements Callable<Integer> {
             server.tls().clients(), server.tls().peers(), server.tls().outbound()))
         .withKey(server.key().key())
         .withWatchProgress(etcd.watchProgress())
-        .withKeepAlive(server.keepAlive())
+        .withKeepAlive(server.keepAlive(), server.clientKeepAlive())
         .withSpace(space.space());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import io.quorate.health.SickStores;
 import io.quorate.placement.metrics.PlacementMetrics;
 import io.quorate.placement.registry.HealthCounts;
 import io.quorate.placement.registry.RegistryHost;
@@ -33,6 +34,10 @@ final class HealthMeters {
         "regions.leaderless",
         "regions without a serving leader",
         HealthCounts::leaderless);
+    metrics.judged(
+        "stores.sick",
+        "live stores that keep pausing, or have far less CPU time or a slower disk than the others",
+        () -> registry.stores().map(stores -> SickStores.of(stores).count()));
   }
 
   private static void evaluated(

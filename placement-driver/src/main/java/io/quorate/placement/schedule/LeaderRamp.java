@@ -1,5 +1,6 @@
 package io.quorate.placement.schedule;
 
+import io.quorate.health.LeaderPause;
 import io.quorate.model.StoreId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,13 +15,9 @@ final class LeaderRamp {
   /** A transfer normally takes milliseconds, and the region accepts no writes meanwhile. */
   static final long TRANSFER_NANOS = Duration.ofSeconds(3).toNanos();
 
-  static final long RAMP_NANOS = Duration.ofSeconds(20).toNanos();
-  static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
-  private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
+  static final long RAMP_NANOS = LeaderPause.RAMP_NANOS;
 
-  private record Pause(long nanos, long until) {}
-
-  private final Map<StoreId, Pause> pauses = new HashMap<>();
+  private final Map<StoreId, LeaderPause> pauses = new HashMap<>();
   private final StartProgress starts = new StartProgress();
 
   void onReports(Map<StoreId, StartProgress.Report> reports) {
@@ -29,15 +26,11 @@ final class LeaderRamp {
 
   /** Starts a pause. It doubles if the store has not recovered from the previous one. */
   void onFailedTransfer(StoreId target, long now) {
-    Pause last = pauses.get(target);
-    if (last != null && now - last.until() < 0) {
-      // Transfers that started together count once.
-      return;
-    }
-    long nanos = last != null && now - last.until() < 2 * RAMP_NANOS
-        ? Math.min(LONGEST_PAUSE_NANOS, 2 * last.nanos())
-        : FIRST_PAUSE_NANOS;
-    pauses.put(target, new Pause(nanos, now + nanos));
+    // Transfers that started together count once.
+    pauses.merge(
+        target,
+        LeaderPause.first(now),
+        (last, first) -> last.isOver(now) ? last.afterFailure(now) : last);
   }
 
   /**
@@ -49,8 +42,8 @@ final class LeaderRamp {
   double share(StoreId store, long uptime, long longestUptime, long now) {
     double started =
         uptime == 0 || longestUptime - uptime < RAMP_NANOS / 4 ? 1 : starts.of(store, uptime);
-    Pause pause = pauses.get(store);
-    double recovered = pause == null ? 1 : (double) (now - pause.until()) / RAMP_NANOS;
+    LeaderPause pause = pauses.get(store);
+    double recovered = pause == null ? 1 : pause.share(now);
     return Math.max(0, Math.min(1, Math.min(started, recovered)));
   }
 }

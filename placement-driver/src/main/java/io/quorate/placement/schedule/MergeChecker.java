@@ -212,6 +212,9 @@ public final class MergeChecker implements Scheduler {
       steps.addAll(OperatorBuilder.add(target));
       if (OperatorBuilder.leads(mover, old)
           && !OperatorBuilder.mayShareFailures(schedulingPlan, target)) {
+        if (schedulingPlan.view().store(target).filter(StoreView::pausesLeaders).isPresent()) {
+          return List.of();
+        }
         // An old follower may have been removed by then. A joint change selects the next leader.
         steps.add(new Step.TransferLeader(old.store(), target));
       }

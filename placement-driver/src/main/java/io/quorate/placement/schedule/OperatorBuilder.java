@@ -112,8 +112,7 @@ final class OperatorBuilder {
         schedulingPlan, region, store -> !schedulingPlan.store(store).id().equals(old.store()));
     boolean otherIsIdler = other >= 0
         && newcomer >= 0
-        && schedulingPlan.store(other).tally().leaders()
-            < schedulingPlan.store(newcomer).tally().leaders();
+        && leadsBetter(schedulingPlan.store(other), schedulingPlan.store(newcomer));
     return otherIsIdler ? schedulingPlan.store(other).id() : target;
   }
 
@@ -128,13 +127,17 @@ final class OperatorBuilder {
       int store = healthyFollower(schedulingPlan, region, peers.get(i));
       if (store >= 0
           && also.test(store)
-          && (best < 0
-              || schedulingPlan.store(store).tally().leaders()
-                  < schedulingPlan.store(best).tally().leaders())) {
+          && (best < 0 || leadsBetter(schedulingPlan.store(store), schedulingPlan.store(best)))) {
         best = store;
       }
     }
     return best;
+  }
+
+  private static boolean leadsBetter(StoreView one, StoreView other) {
+    return one.pausesLeaders() == other.pausesLeaders()
+        ? one.tally().leaders() < other.tally().leaders()
+        : other.pausesLeaders();
   }
 
   /** Returns the peer's store if the peer could become the leader now; -1 if not. */

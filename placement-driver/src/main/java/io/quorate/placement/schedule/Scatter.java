@@ -172,6 +172,7 @@ public final class Scatter implements Scheduler {
       for (Peer peer : region.descriptor().peers()) {
         int store = OperatorBuilder.healthyFollower(schedulingPlan, region, peer);
         if (store >= 0
+            && !schedulingPlan.store(store).pausesLeaders()
             && schedulingPlan.view().keepsZone(region, leader, store)
             && leaders[leader] - leaders[store] > 1
             && (best < 0 || leaders[store] < leaders[best])) {

@@ -11,7 +11,8 @@ public enum StoreFilterReason {
   RETIRED("it is retired"),
   DRAINING("it is being drained"),
   MAINTENANCE("it is in maintenance"),
-  STOPPING("it is stopping, or other stores or the clients do not reach it"),
+  STOPPING(
+      "it is stopping, its CPU limit is too low, or other stores or the clients do not reach it"),
   SILENT("no recent heartbeat was received from it"),
   LOW_SPACE("its disk is nearly full (low-space-ratio)"),
   NO_SPACE("its disk is full and it rejects writes (--disk-reserve)"),
@@ -24,7 +25,7 @@ public enum StoreFilterReason {
   NO_BETTER("the replicas would not be spread better"),
   DISK_STALLED("its disk is stalled (--disk-stall-timeout)"),
   RAMPING_UP(
-      "it has just started or was too slow for a leader transfer, and receives leaders gradually"),
+      "it has just started, has paused or lost elections, or was too slow for a leader transfer, and receives leaders gradually"),
   LEARNER("its server is a learner, and receives only missing replicas");
 
   /**

@@ -126,6 +126,10 @@ public record StoreView(
     Quota with(CopySlots free) {
       return new Quota(add, remove, leaderShare, free);
     }
+
+    public Quota withLeaderShareUpTo(double share) {
+      return new Quota(add, remove, Math.min(leaderShare, share), slots);
+    }
   }
 
   /**
@@ -219,6 +223,11 @@ public record StoreView(
   /** Returns whether the store must lose its leaders. Its replicas may stay. */
   public boolean shedsLeaders() {
     return stopping || store.state() == StoreDescriptor.State.MAINTENANCE;
+  }
+
+  /** Returns whether it receives a leadership only if no other replica can take it. */
+  boolean pausesLeaders() {
+    return quota.leaderShare() == 0;
   }
 
   StoreView with(Disk changed) {

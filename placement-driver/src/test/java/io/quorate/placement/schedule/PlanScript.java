@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * <pre>
  * new                                     an empty cluster with the default settings
  * set KEY VALUE                           one setting
- * store ID [LABEL=VALUE …] [STATE] [free=GIB] [stopping] [add=N] [remove=N]
+ * store ID [LABEL=VALUE …] [STATE] [free=GIB] [stopping] [paused] [add=N] [remove=N]
  * role ID ROLE                            of the store's server
  * region ID START END MIB STORE …         the first store is the leader; prefix ~: learner; suffix !: down; suffix ?: pending
  * damaged ID REPLICA …                    replicas whose data differs from the leader's
@@ -165,6 +165,7 @@ class PlanScript {
     long free = 1_000;
     boolean stopping = false;
     double add = 1_000;
+    double leaderShare = 1;
     double remove = 1_000;
     for (String word : List.of(words).subList(2, words.length)) {
       if (word.startsWith("free=")) {
@@ -175,6 +176,8 @@ class PlanScript {
         remove = Double.parseDouble(word.substring(7));
       } else if (word.contains("=")) {
         labels.put(word.substring(0, word.indexOf('=')), word.substring(word.indexOf('=') + 1));
+      } else if (word.equals("paused")) {
+        leaderShare = 0;
       } else if (word.equals("stopping")) {
         stopping = true;
       } else if (word.equals("down") || word.equals("disconnected")) {
@@ -185,7 +188,7 @@ class PlanScript {
     }
     long id = Long.parseLong(words[1]);
     cluster.store(id, labels, state, liveness, free, stopping);
-    cluster.quota(id, add, remove);
+    cluster.quota(id, new StoreView.Quota(add, remove, leaderShare));
   }
 
   private void region(String[] words) {

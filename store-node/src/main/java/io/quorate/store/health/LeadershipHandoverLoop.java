@@ -75,6 +75,7 @@ public final class LeadershipHandoverLoop {
     List<Peer> fit = others.stream()
         .filter(peer ->
             !health.down().contains(peer.replica()) && !health.pending().contains(peer.replica()))
+        .filter(peer -> region.silenceOf(peer.store()).compareTo(RETRY_INTERVAL.dividedBy(2)) < 0)
         .toList();
     if (!fit.isEmpty()) {
       others = fit;

@@ -68,20 +68,20 @@ public final class ListenerHost implements AutoCloseable {
    *
    * @param option name of the option that sets the address, for the error message
    * @param keepAlive when to close the connection of a client that does not respond, which ends its
-   *     streams
+   *     streams; empty: as etcd does by default
    * @param tracer called for every stream
    * @param gates interceptors of each call, in this order
    */
   public record Settings(
       String option,
       int messageBytesMax,
-      KeepAlive keepAlive,
+      Optional<KeepAlive> keepAlive,
       ServerStreamTracer.Factory tracer,
       List<ServerInterceptor> gates) {}
 
   /** Sets the event loops of a port, and how they notice clients that do not respond. */
   public interface Transport {
-    NettyServerBuilder apply(NettyServerBuilder builder, KeepAlive keepAlive);
+    NettyServerBuilder apply(NettyServerBuilder builder, Optional<KeepAlive> keepAlive);
   }
 
   private ListenerHost(Settings settings, Transport threads, List<ListenAddress> addresses) {

@@ -60,7 +60,7 @@ public final class PeerAddressCache implements PeerAddresses {
         .toList();
   }
 
-  void learn(List<StoreDescriptor> stores) {
+  public void learn(List<StoreDescriptor> stores) {
     for (StoreDescriptor store : stores) {
       if (GivenUp.isGivenUp(Wire.store(store))) {
         // It belongs to the epoch before a recovery, and must not connect.

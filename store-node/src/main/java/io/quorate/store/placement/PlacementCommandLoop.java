@@ -43,7 +43,7 @@ public final class PlacementCommandLoop implements AutoCloseable {
   private final StoreEngine engine;
   private final SplitLoop splits;
   private final RecoveryOrders recovery;
-  private final Duration electionTimeout;
+  private final Duration targetSilenceMax;
   private final Runnable onDone;
   private final ThreadPoolExecutor executor;
 
@@ -53,13 +53,13 @@ public final class PlacementCommandLoop implements AutoCloseable {
       StoreEngine engine,
       SplitLoop splits,
       RecoveryOrders recovery,
-      Duration electionTimeout,
+      Duration targetSilenceMax,
       Runnable onDone) {
     this.self = self;
     this.engine = engine;
     this.splits = splits;
     this.recovery = recovery;
-    this.electionTimeout = electionTimeout;
+    this.targetSilenceMax = targetSilenceMax;
     this.onDone = onDone;
     this.executor = new ThreadPoolExecutor(
         1,
@@ -128,7 +128,11 @@ public final class PlacementCommandLoop implements AutoCloseable {
     engine
         .region(new RegionId(order.getRegionId()))
         .filter(region -> region.descriptor().epoch().equals(Wire.epoch(order.getEpoch())))
-        .filter(region -> region.silenceOf(to.store()).compareTo(electionTimeout) < 0)
+        .filter(region -> region
+                .silenceOf(to.store())
+                .minusNanos(engine.raft().roundTripNanos(to.store().value()))
+                .compareTo(targetSilenceMax)
+            < 0)
         .ifPresent(region -> {
           Futures.ignore(region.transferLeadership(to).exceptionally(failure -> {
             LOG.info(

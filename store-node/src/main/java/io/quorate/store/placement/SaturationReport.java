@@ -30,6 +30,7 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
   private final WaitShare processorUse = new WaitShare();
   private long measuredNanos = System.nanoTime();
   private double delaySeconds;
+  private int limit;
   private Duration cpuTime = cpuTime();
   private Map<Path, ProcessorQuota.Throttling> throttling;
 
@@ -50,12 +51,14 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
     double seconds = (now - measuredNanos) / 1e9;
     if (seconds >= MIN_SECONDS) {
       measuredNanos = now;
+      limit = (int) Math.ceil(1000 * quota.processors().orElse(0));
       measureDisk(seconds);
       Duration before = cpuTime;
       cpuTime = cpuTime();
       measureProcessor(seconds, processors.measure(), cpuTime.minus(before));
     }
     stats
+        .setProcessorLimit(limit)
         .setDiskWait(disk.toWire())
         .setProcessorWait(processorWait())
         .setProcessorUse(processorUse());

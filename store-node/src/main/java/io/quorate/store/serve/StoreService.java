@@ -1,5 +1,6 @@
 package io.quorate.store.serve;
 
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.admission.FairGate;
@@ -7,13 +8,19 @@ import io.quorate.auth.Principal;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.Spool;
+import io.quorate.model.Protocol;
+import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.namespace.Tenants;
+import io.quorate.proto.LeadersRequest;
+import io.quorate.proto.LeadersResponse;
 import io.quorate.proto.RequestBatch;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
+import io.quorate.raft.Leadership;
 import io.quorate.store.StoreLimits;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -33,6 +40,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   private final BooleanSupplier busy;
   private final FairGate gate = new FairGate();
   private final Tenants tenants;
+  private final Function<RegionId, Optional<Leadership>> leadership;
   private final ExchangeCounters counters = new ExchangeCounters();
   private final Set<ExchangeStream> streams = ConcurrentHashMap.newKeySet();
 
@@ -43,17 +51,23 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         limits,
         limits.memory(Spool.temporary()),
         () -> false,
-        Tenants.BY_USER_OR_CLIENT);
+        Tenants.BY_USER_OR_CLIENT,
+        region -> Optional.empty());
   }
 
-  /** @param busy returns whether the store is short of processor time */
+  /**
+   * @param busy returns whether the store is short of processor time
+   * @param leadership returns what the replica of a region knows; empty without a replica
+   */
   public StoreService(
       EnvelopeCheck check,
       Function<Selection, StreamGuard> guards,
       StoreLimits limits,
       RequestMemory memory,
       BooleanSupplier busy,
-      Tenants tenants) {
+      Tenants tenants,
+      Function<RegionId, Optional<Leadership>> leadership) {
+    this.leadership = leadership;
     this.tenants = tenants;
     this.busy = busy;
     this.check = check;
@@ -86,6 +100,35 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         streams::remove);
     streams.add(created[0]);
     return created[0];
+  }
+
+  @Override
+  public void leaders(LeadersRequest request, StreamObserver<LeadersResponse> out) {
+    Optional<Status> refusal = check
+        .refuse(request.getEnvelope())
+        .map(wrong -> Status.FAILED_PRECONDITION.withDescription(wrong.message()));
+    if (request.getRegionIdsCount() > Protocol.MAX_REGIONS_PER_LEADERS_REQUEST) {
+      refusal = Optional.of(Status.INVALID_ARGUMENT.withDescription(
+          "a request may name at most " + Protocol.MAX_REGIONS_PER_LEADERS_REQUEST + " regions"));
+    }
+    if (refusal.isPresent()) {
+      out.onError(refusal.get().asRuntimeException());
+      return;
+    }
+    LeadersResponse.Builder response = LeadersResponse.newBuilder();
+    for (long region : request.getRegionIdsList()) {
+      leadership
+          .apply(new RegionId(region))
+          .ifPresent(known -> known
+              .leader()
+              .ifPresent(leader -> response
+                  .addLeadersBuilder()
+                  .setRegionId(region)
+                  .setReplicaId(leader.replica())
+                  .setTerm(known.term())));
+    }
+    out.onNext(response.build());
+    out.onCompleted();
   }
 
   /** Refuses new requests. Each stream ends when its pending requests have a response. */

@@ -17,10 +17,12 @@ import io.quorate.proto.Envelope;
 import io.quorate.proto.RequestBatch;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
+import io.quorate.store.StoreAddresses;
 import io.quorate.testing.ReceivedResponses;
 import io.quorate.testing.SilentProxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,10 @@ class ListenerHostIT {
   private ManagedChannel channel;
 
   private ListenerHost bind(KeepAlive keepAlive) {
+    return bind(Optional.of(keepAlive));
+  }
+
+  private ListenerHost bind(Optional<KeepAlive> keepAlive) {
     return ListenerHost.bind(
         threads,
         HostPort.parse("127.0.0.1:0"),
@@ -142,6 +148,26 @@ class ListenerHostIT {
       proxy.silence();
       // gRPC's own first ping would come 10 s after the last data.
       assertThat(service.cancelled).succeedsWithin(Duration.ofSeconds(7));
+      client.shutdownNow();
+    }
+  }
+
+  @Test
+  void byDefaultAClientThatStandsStillKeepsItsStream() throws Exception {
+    WaitingService service = new WaitingService();
+    try (ListenerHost port = bind(StoreAddresses.loopback().clientKeepAlive());
+        SilentProxy proxy = new SilentProxy(port.port())) {
+      port.serve(service);
+      ManagedChannel client = NettyChannelBuilder.forAddress("127.0.0.1", proxy.port())
+          .usePlaintext()
+          .build();
+      StoreServiceGrpc.newStub(client)
+          .exchange(new ReceivedResponses<>())
+          .onNext(RequestBatch.getDefaultInstance());
+      service.begun.get(60, TimeUnit.SECONDS);
+      proxy.silence();
+      // The times between servers would end it after 10 s.
+      assertThat(service.cancelled).failsWithin(Duration.ofSeconds(12));
       client.shutdownNow();
     }
   }

@@ -83,7 +83,7 @@ class SharedPortTest {
     return new ListenerHost.Settings(
         "--listen",
         1 << 20,
-        KeepAlive.defaults(),
+        Optional.of(KeepAlive.defaults()),
         new NetworkBytes(new SimpleMeterRegistry(), "clients"),
         List.of());
   }

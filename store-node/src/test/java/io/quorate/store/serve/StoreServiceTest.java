@@ -89,7 +89,8 @@ class StoreServiceTest {
       LIMITS,
       LIMITS.memory(Spool.temporary()),
       busy::get,
-      Tenants.BY_USER_OR_CLIENT);
+      Tenants.BY_USER_OR_CLIENT,
+      region -> Optional.empty());
   private final Queue<ResponseBatch> batches = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean completed = new AtomicBoolean();
   private final IoThreads threads = new IoThreads(1, "test-port");
@@ -106,7 +107,7 @@ class StoreServiceTest {
         new ListenerHost.Settings(
             "--listen",
             LIMITS.messageBytes(),
-            KeepAlive.defaults(),
+            Optional.of(KeepAlive.defaults()),
             new NetworkBytes(new SimpleMeterRegistry(), "clients"),
             List.of()));
     listener.serve(service);

@@ -1,6 +1,7 @@
 package io.quorate.placement.node.admin;
 
 import io.quorate.health.ClosedClientPorts;
+import io.quorate.health.SickStores;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
@@ -34,9 +35,12 @@ final class StoreViews {
         .map(StoreViews::uptime)
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
-    ClosedClientPorts closed = ClosedClientPorts.of(cluster.stores().stream()
+    List<StoreStats> running = cluster.stores().stream()
         .filter(store -> store.liveness() == StoreDescriptor.State.UP)
-        .flatMap(store -> store.stats().stream()));
+        .flatMap(store -> store.stats().stream())
+        .toList();
+    ClosedClientPorts closed = ClosedClientPorts.of(running.stream());
+    SickStores sick = new SickStores(running);
     operators.onStoreReports(commitReports(cluster));
     List<StoreView> views = new ArrayList<>();
     for (ClusterInfo.StoreInfo reported : cluster.stores()) {
@@ -53,9 +57,11 @@ final class StoreViews {
               stats.getUsedBytes(),
               stats.getOutOfSpace(),
               stats.getDiskStalled()),
-          stats.getStopping() || isBehindClosedPort(reported.store(), stats, closed),
+          stats.getStopping()
+              || sick.isStarved(stats)
+              || isBehindClosedPort(reported.store(), stats, closed),
           stats.getRegionCount(),
-          quota(quota, stats, removing),
+          quota(quota, stats, removing).withLeaderShareUpTo(sick.leaderShare(stats)),
           StoreView.Tally.NONE,
           roles.getOrDefault(id.value(), Role.VOTER),
           Saturation.of(stats)));

@@ -3,6 +3,7 @@ package io.quorate.placement.node.member;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.health.ClosedClientPorts;
 import io.quorate.health.ReachabilityRule;
+import io.quorate.health.SickStores;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.proto.StoreStatus;
 import io.quorate.raft.ReplicaId;
@@ -17,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves PD's leadership away from a member that the others or the clients do not reach. Owned by
- * the node. Uses its own thread.
+ * Moves PD's leadership away from a member that the others or the clients do not reach, or whose
+ * server has too little CPU time. Owned by the node. Uses its own thread.
  */
 public final class UnreachableLeaderLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UnreachableLeaderLoop.class);
@@ -64,8 +65,8 @@ public final class UnreachableLeaderLoop implements AutoCloseable {
     if (checks == ReachabilityRule.CHECKS) {
       checks = 0;
       LOG.warn(
-          "transferring PD leadership, this member is not reached: check its {} port: pd={} to={}",
-          peerPort ? "peer" : "client",
+          "transferring PD leadership, this member is not reached: check its {}: pd={} to={}",
+          peerPort ? "peer port" : "client port and its CPU limit",
           log.self().store(),
           successors);
       handOver.accept(successors);
@@ -81,11 +82,13 @@ public final class UnreachableLeaderLoop implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** Returns none unless clients do not reach the server of this member. */
+  /** Returns none unless the server of this member is unfit to serve clients. */
   private Set<Long> successorsForClients(Set<Long> responding) {
     List<StoreStatus> stores = group.registry().stores().orElse(List.of());
+    ClosedClientPorts closed = ClosedClientPorts.of(stores);
+    SickStores sick = SickStores.of(stores);
     Set<String> unfit = stores.stream()
-        .filter(ClosedClientPorts.of(stores)::includes)
+        .filter(store -> closed.includes(store) || sick.isStarved(store.getStats()))
         .map(store -> store.getStore().getPeerAddress())
         .collect(Collectors.toSet());
     Map<Long, String> members = group.addresses();

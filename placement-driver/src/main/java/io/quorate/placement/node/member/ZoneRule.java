@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import io.quorate.health.ClosedClientPorts;
+import io.quorate.health.SickStores;
 import io.quorate.model.Wire;
 import io.quorate.placement.schedule.PreferredZones;
 import io.quorate.proto.StoreState;
@@ -31,10 +32,14 @@ record ZoneRule(String zone, List<StoreStatus> stores) {
       return Set.of();
     }
     ClosedClientPorts closed = ClosedClientPorts.of(stores);
+    SickStores sick = SickStores.of(stores);
     return members.entrySet().stream()
         .filter(member -> isInZone(member.getValue())
             && beside(member.getValue()).stream()
-                .anyMatch(store -> isSteady(store) && !closed.includes(store)))
+                .anyMatch(store -> isSteady(store)
+                    && !closed.includes(store)
+                    && !sick.isStarved(store.getStats())
+                    && sick.leaderShare(store.getStats()) > 0))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }

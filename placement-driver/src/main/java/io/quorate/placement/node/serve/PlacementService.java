@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Callers;
 import io.quorate.auth.Principal;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.GivenUp;
 import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.placement.cluster.AllocateIds;
@@ -123,6 +124,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
             .setClusterId(image.clusterId())
             .setProtocolVersion(Protocol.VERSION)
             .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX))
+        .setMemberId(group.log().self().store())
         .setTerm(leadership.term())
         .setFeatureLevel(image.featureLevel())
         .setBootstrapped(image.isBootstrapped())
@@ -204,6 +206,10 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
             JoinStoreResponse.newBuilder()
                 .setClusterId(group.image().clusterId())
                 .setStoreId(id)
+                .addAllGivenUp(group.image().stores().values().stream()
+                    .filter(GivenUp::isGivenUp)
+                    .map(Wire::store)
+                    .toList())
                 .build()));
   }
 

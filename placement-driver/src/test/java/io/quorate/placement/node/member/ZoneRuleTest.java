@@ -60,6 +60,15 @@ class ZoneRuleTest {
   }
 
   @Test
+  void aServerThatHasFailedAsALeaderIsLeftOutForItsPause() {
+    StoreStatus.Builder deposed = store("h2:2380", "b");
+    deposed.getStatsBuilder().getLeadershipFailuresBuilder().setCount(1).setPauseMs(10_000);
+    assertThat(successors(1, store("h1:2380", "a"), deposed)).isEmpty();
+    deposed.getStatsBuilder().getLeadershipFailuresBuilder().setSinceLastMs(11_000);
+    assertThat(successors(1, store("h1:2380", "a"), deposed)).containsOnly(2L);
+  }
+
+  @Test
   void aServerThatIsSilentNewOrStoppingIsLeftOut() {
     assertThat(successors(1, store("h2:2380", "b").setSilenceMs(5_000))).isEmpty();
     assertThat(
