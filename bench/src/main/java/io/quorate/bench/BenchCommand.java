@@ -6,6 +6,7 @@ import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
 import io.quorate.bench.elastic.GapsCommand;
 import io.quorate.bench.elastic.PlacementLoadCommand;
+import io.quorate.bench.failover.FailoverCommand;
 import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.load.RegionWritersCommand;
 import io.quorate.bench.load.SummaryCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Command;
       ColdCommand.class,
       BackupBenchCommand.class,
       NetworkCommand.class,
+      FailoverCommand.class,
       TxnLoadCommand.class,
       FanOutCommand.class,
       CatchUpCommand.class,

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -91,7 +92,7 @@ public final class ServerProcesses implements AutoCloseable {
   }
 
   /** Ends a server by SIGKILL. */
-  void kill(int server) {
+  public void kill(int server) {
     Process process = processes.remove(server);
     if (process != null) {
       process.destroyForcibly().onExit().join();
@@ -102,12 +103,16 @@ public final class ServerProcesses implements AutoCloseable {
     return ProcessCost.of(processes.values().stream().map(Process::pid).toList());
   }
 
+  public long pid(int server) {
+    return Objects.requireNonNull(processes.get(server)).pid();
+  }
+
   /** Older versions of etcd have no page for their readiness. */
-  void awaitHealthy(int server) {
+  public void awaitHealthy(int server) {
     await(name(server) + " is healthy", () -> page(server, "/health").isPresent());
   }
 
-  void awaitReady(int server) {
+  public void awaitReady(int server) {
     await(name(server) + " is ready", () -> page(server, "/readyz").isPresent());
   }
 
@@ -172,7 +177,7 @@ public final class ServerProcesses implements AutoCloseable {
     }
   }
 
-  Path dataDirectory(int server) {
+  public Path dataDirectory(int server) {
     return directory.resolve(name(server));
   }
 
