@@ -336,6 +336,29 @@ class RecipeRacesIT {
   }
 
   @Test
+  void everyCallbackOfARegistrationMayCloseIt() {
+    ServiceRegistry registry = new ServiceRegistry(client, utf8("closing"));
+    for (int round = 0; round < 20; round++) {
+      Held updated = within(registry.register(session, "api", "updated", utf8("1")));
+      within(registry.update(updated, utf8("2")).thenRun(updated::close));
+
+      Held released = within(registry.register(session, "api", "released", utf8("1")));
+      CompletableFuture<Void> closedAgain = released.lost().thenRun(released::close);
+      within(released.release());
+      within(closedAgain);
+
+      // Either an update or the watch notices the loss first.
+      Held replaced = within(registry.register(session, "api", "replaced", utf8("1")));
+      CompletableFuture<Void> closed = replaced.lost().thenRun(replaced::close);
+      CompletableFuture<?> successor = other.put(replaced.key(), utf8("other"));
+      while (within(registry.update(replaced, utf8("2")).handle((done, lost) -> lost == null))) {
+        assertThat(successor).isNotCompletedExceptionally();
+      }
+      within(closed);
+    }
+  }
+
+  @Test
   void keptConditionFailsAfterEveryKindOfSuccessor() {
     ServiceRegistry registry = new ServiceRegistry(client, utf8("succeeded"));
     Function<Session, Held> register = by -> within(registry.register(by, "api", "a", utf8("new")));

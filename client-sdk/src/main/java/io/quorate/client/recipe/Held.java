@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.BaseClient;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
@@ -46,7 +47,12 @@ public final class Held implements AutoCloseable {
   /** Null unless a later put can take the key over. */
   private final @Nullable Registration registration;
 
+  /** Completes at the loss. No callback of the user depends on it. */
   private final CompletableFuture<Loss> lost = new CompletableFuture<>();
+
+  /** Completes after {@link #lost}, and never in a step for which a callback could wait. */
+  private final CompletableFuture<Loss> reported = new CompletableFuture<>();
+
   private final Runnable onDeleted;
   private final WatchRetry retry;
   private volatile @Nullable Watch watch;
@@ -146,7 +152,7 @@ public final class Held implements AutoCloseable {
 
   /** Returns a future that completes when the ownership is released or lost. It never fails. */
   public CompletableFuture<Loss> lost() {
-    return lost.copy();
+    return (lost.isDone() ? lost : reported).copy();
   }
 
   /** Returns whether this client still owns the key, as far as it knows. */
@@ -156,11 +162,16 @@ public final class Held implements AutoCloseable {
 
   /** Releases the ownership. Others can acquire it when the future completes. */
   public CompletableFuture<Void> release() {
-    lose(Loss.RELEASED);
-    return afterWrites(() -> IdempotentRetry.retryWhileTemporary(
+    boolean first = end(Loss.RELEASED);
+    CompletableFuture<Void> deleted = afterWrites(() -> IdempotentRetry.retryWhileTemporary(
                 client, () -> whileOwned(client, TxnOp.delete(key)), () -> true)
             .thenAccept(done -> onKeyGone(/* deleted= */ done.succeeded())))
         .thenRun(onDeleted);
+    if (first) {
+      // The deletion has started, so a callback may wait for it.
+      reported.complete(Loss.RELEASED);
+    }
+    return deleted;
   }
 
   /** Changes the value. Fails with {@link LostException} and writes nothing after a loss. */
@@ -206,7 +217,9 @@ public final class Held implements AutoCloseable {
     if (registration != null) {
       registration.end(deleted);
     }
-    lose(Loss.KEY_GONE);
+    if (end(Loss.KEY_GONE)) {
+      BaseClient.callbacks(client).execute(() -> reported.complete(Loss.KEY_GONE));
+    }
   }
 
   /**
@@ -218,8 +231,8 @@ public final class Held implements AutoCloseable {
     }
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     CompletableFuture<T> result = lastStep.getAndSet(ended).thenCompose(before -> step.get());
-    Futures.onComplete(result, (value, failure) -> ended.complete(true));
-    return result.copy();
+    // The step must end before the caller's callbacks run, which may wait for the next one.
+    return result.whenComplete((value, failure) -> ended.complete(true)).copy();
   }
 
   /** Releases the ownership and blocks until that is done. */
@@ -229,12 +242,19 @@ public final class Held implements AutoCloseable {
   }
 
   void lose(Loss why) {
-    if (lost.complete(why)) {
-      Watch open = watch;
-      if (open != null) {
-        open.close();
-      }
+    if (end(why)) {
+      reported.complete(why);
     }
+  }
+
+  /** Returns whether this is the first loss. The caller then reports it. */
+  private boolean end(Loss why) {
+    boolean first = lost.complete(why);
+    Watch open = watch;
+    if (first && open != null) {
+      open.close();
+    }
+    return first;
   }
 
   /** Ends the ownership unless this version of the key is its own. */
