@@ -45,6 +45,11 @@ final class LockWait {
             .thenAccept(passed::addAll);
   }
 
+  /** Returns whether this is a get that may pass a transaction, and so has met a further one. */
+  boolean isOvertakenGet() {
+    return kind == Kind.GET && !passed.isEmpty();
+  }
+
   /** Returns the transactions whose locks the request may ignore. */
   List<ByteString> passed() {
     return passed.stream().map(Bytes::toByteString).toList();

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 /**
@@ -58,6 +59,9 @@ public final class RangeScan {
   private final boolean respectsLocks;
   private final AnswerMemory memory;
 
+  /** Greatest compacted revision that a region has named. */
+  private final AtomicLong compacted = new AtomicLong();
+
   /**
    * Creates a scan.
    *
@@ -88,10 +92,14 @@ public final class RangeScan {
    * {@code CompletionException}.
    */
   public CompletableFuture<RangeResult> run() {
-    return plan()
-        .thenCompose(this::read)
-        .exceptionallyCompose(failure ->
-            mayBePlannedAgain(failure) ? run() : CompletableFuture.failedFuture(failure));
+    return plan().thenCompose(this::read).exceptionallyCompose(failure -> {
+      if (CallResults.unwrap(failure) instanceof RefusedException refused
+          && mayBePlannedAgain(refused)) {
+        compacted.accumulateAndGet(refused.compacted(), Math::max);
+        return run();
+      }
+      return CompletableFuture.failedFuture(failure);
+    });
   }
 
   /** Returns the pieces of the range; only the first one if the others may not be needed. */
@@ -106,9 +114,8 @@ public final class RangeScan {
     return options.limit() > 0 && options.target() == SortTarget.KEY && !options.countOnly();
   }
 
-  private boolean mayBePlannedAgain(Throwable failure) {
-    return CallResults.unwrap(failure) instanceof RefusedException refused
-        && (refused.code() == RefusalCode.SPANS_REGIONS
+  private boolean mayBePlannedAgain(RefusedException refused) {
+    return (refused.code() == RefusalCode.SPANS_REGIONS
             || (refused.code() == RefusalCode.COMPACTED && options.revision() == 0))
         && deadlineNanos - System.nanoTime() > 0;
   }
@@ -138,7 +145,8 @@ public final class RangeScan {
 
   /**
    * Returns the revision for all parts: PD's newest one, or for stale reads the lowest one that the
-   * replicas can serve.
+   * replicas can serve. The replica of a quiet region may be behind a compaction for seconds. The
+   * compacted revision is taken then, and that region is read at its leader.
    */
   private CompletableFuture<Long> revision(List<Piece> pieces, RangeOptions how) {
     // An empty range has no region whose replica could return a revision.
@@ -148,8 +156,9 @@ public final class RangeScan {
     RangeOptions probe =
         RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withoutCount().withStale();
     return each(pieces.size(), i -> page(pieces.get(i).range(), probe))
-        .thenApply(
-            parts -> parts.stream().mapToLong(RangeResult::revision).min().orElseThrow());
+        .thenApply(parts -> Math.max(
+            compacted.get(),
+            parts.stream().mapToLong(RangeResult::revision).min().orElseThrow()));
   }
 
   private CompletableFuture<RangeResult> readAt(List<Piece> pieces, RangeOptions at) {

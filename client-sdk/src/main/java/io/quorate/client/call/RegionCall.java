@@ -268,6 +268,11 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     }
     LockWait conflict = locks == null ? new LockWait(operation.lockWait()) : locks;
     locks = conflict;
+    if (conflict.isOvertakenGet()) {
+      // The transactions that it may pass commit above an earlier revision, so they are dropped.
+      operation = operation.asSnapshot();
+      locks = null;
+    }
     return conflict;
   }
 
@@ -382,6 +387,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     Optional<RegionOperation<T>> next = operation.redirect(refusal, outcomeUnknown);
     if (next.isPresent()) {
       operation = next.get();
+      locks = null;
       client.observeRevision(refusal.getConflict().getRevision());
       client.start(this);
     } else if (outcomeUnknown && NEVER_LOGGED.contains(refusal.getCode())) {

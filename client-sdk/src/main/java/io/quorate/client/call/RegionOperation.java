@@ -6,6 +6,7 @@ import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.NumberResult;
 import io.quorate.client.PutResult;
+import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
@@ -77,6 +78,11 @@ public interface RegionOperation<T> {
     return this;
   }
 
+  /** Returns the same read in a form that {@link #at} can bind. Others return themselves. */
+  default RegionOperation<T> asSnapshot() {
+    return this;
+  }
+
   /** Returns whether any replica may serve the request. */
   default boolean anyReplica() {
     return false;
@@ -143,6 +149,15 @@ public interface RegionOperation<T> {
     }
 
     @Override
+    public SnapshotGet asSnapshot() {
+      KeyRange range = KeyRange.single(key);
+      return new SnapshotGet(new RangePart(
+          range,
+          Messages.range(range, RangeOptions.DEFAULT.withoutCount()).build(),
+          /* respectsLocks= */ true));
+    }
+
+    @Override
     public void fill(Request.Builder request) {
       request.setGet(body);
     }
@@ -157,6 +172,58 @@ public interface RegionOperation<T> {
       return response.getGet().hasKv()
           ? Optional.of(KeyValue.of(response.getGet().getKv()))
           : Optional.empty();
+    }
+  }
+
+  /** Reads a key as a range. Once that has a revision, later locks do not block it. */
+  record SnapshotGet(RangePart read) implements OfSpan<Optional<KeyValue>> {
+    @Override
+    public KeyRange span() {
+      return read.span();
+    }
+
+    @Override
+    public MessageLite body() {
+      return read.body();
+    }
+
+    @Override
+    public OpKind kind() {
+      return OpKind.GET;
+    }
+
+    @Override
+    public LockWait.Kind lockWait() {
+      return read.lockWait();
+    }
+
+    @Override
+    public SnapshotGet at(long revision) {
+      return new SnapshotGet(read.at(revision));
+    }
+
+    /** Starts again if garbage collection has passed the revision. */
+    @Override
+    public Optional<RegionOperation<Optional<KeyValue>>> redirect(
+        Refusal refusal, boolean outcomeUnknown) {
+      return refusal.getCode() == RefusalCode.COMPACTED
+          ? Optional.of(Get.of(key()))
+          : Optional.empty();
+    }
+
+    @Override
+    public void fill(Request.Builder request) {
+      read.fill(request);
+    }
+
+    @Override
+    public Response.BodyCase responseType() {
+      return read.responseType();
+    }
+
+    @Override
+    public Optional<KeyValue> result(Response response) {
+      return read.result(response).kvs().stream().findFirst();
     }
   }
 
@@ -405,7 +472,12 @@ public interface RegionOperation<T> {
 
   /** Commits a transaction in one region. The span covers all its keys. */
   record Commit(
-      KeyRange span, boolean writes, int featureLevel, TxnRequest body, long maxResultBytes)
+      KeyRange span,
+      boolean writes,
+      int featureLevel,
+      TxnRequest body,
+      long maxResultBytes,
+      boolean respectsLocks)
       implements OfSpan<TxnResult> {
     /** Creates the operation with the smallest range that contains all keys of the transaction. */
     public static Commit of(Txn txn, long maxResultBytes) {
@@ -422,7 +494,19 @@ public interface RegionOperation<T> {
       KeyRange span =
           bounds[0] == null ? KeyRange.single(Bytes.EMPTY) : KeyRange.of(bounds[0], bounds[1]);
       TxnRequest body = Messages.txn(txn);
-      return new Commit(span, txn.writes(), Messages.featureLevel(body), body, maxResultBytes);
+      return new Commit(
+          span,
+          txn.writes(),
+          Messages.featureLevel(body),
+          body,
+          maxResultBytes,
+          /* respectsLocks= */ true);
+    }
+
+    /** Returns the same operation, which fails on locks. */
+    public Commit withoutWaiting() {
+      return new Commit(
+          span, writes, featureLevel, body, maxResultBytes, /* respectsLocks= */ false);
     }
 
     @Override

@@ -305,15 +305,35 @@ public final class OperationDispatcher {
         return overRegions.get();
       }
       RegionOperation.Commit commit = RegionOperation.Commit.of(txn, memory.maxResultBytes());
+      if (!commit.writes()) {
+        return read(commit, overRegions, deadlineNanos);
+      }
       return OneRegionFirst.orElse(
           regions.execute(commit, deadlineNanos, direct, memory),
           () -> OneRegionFirst.orElse(
               overRegions.get(),
               refused -> refused.code() == RefusalCode.PERMISSION_DENIED
-                  && commit.writes()
                   && memory.authorization() == Authorization.NONE
                   && regions.features().has(Protocol.DELEGATED_TXNS),
               refused -> regions.execute(new DelegatedTxn(commit), deadlineNanos, direct)));
+    }
+
+    /**
+     * A transaction that only reads takes no turn. After a lock conflict it reads at one revision
+     * as over several regions, and so passes the locks. It waits only if it is too large for that.
+     */
+    private CompletableFuture<TxnResult> read(
+        RegionOperation.Commit commit,
+        Supplier<CompletableFuture<TxnResult>> overRegions,
+        long deadlineNanos) {
+      return OneRegionFirst.orElse(
+          regions.execute(commit.withoutWaiting(), deadlineNanos, direct, memory),
+          refused ->
+              refused.code() == RefusalCode.SPANS_REGIONS || refused.code() == RefusalCode.LOCKED,
+          first -> OneRegionFirst.orElse(
+              overRegions.get(),
+              refused -> first.code() == RefusalCode.LOCKED && refused.isTooLarge(),
+              refused -> regions.execute(commit, deadlineNanos, direct, memory)));
     }
 
     private <T> CompletableFuture<Committed<T>> transact(Operation.Transact<T> function) {

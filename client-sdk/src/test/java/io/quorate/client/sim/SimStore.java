@@ -58,6 +58,7 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
   private final Queue<Request> seen = new ConcurrentLinkedQueue<>();
   private final List<StreamObserver<ResponseBatch>> streams = new CopyOnWriteArrayList<>();
   private volatile @Nullable Fault fault;
+  private volatile Function<Request, Optional<Response.Builder>> script = any -> Optional.empty();
   private volatile boolean busy;
   private volatile int pageKeys = Integer.MAX_VALUE;
 
@@ -98,6 +99,11 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
 
   public void fault(@Nullable Fault next) {
     fault = next;
+  }
+
+  /** Sets the responses of some requests. These are not executed. */
+  public void script(Function<Request, Optional<Response.Builder>> responses) {
+    script = responses;
   }
 
   /** Limits the number of keys per page, as if larger pages exceeded the size limit. */
@@ -182,6 +188,10 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
   }
 
   private Response respond(Request request) {
+    Optional<Response.Builder> scripted = script.apply(request);
+    if (scripted.isPresent()) {
+      return scripted.get().setRequestId(request.getRequestId()).build();
+    }
     Optional<RegionError> refused = admission(request);
     return refused.isPresent() ? error(request, refused.get()) : apply(request);
   }
