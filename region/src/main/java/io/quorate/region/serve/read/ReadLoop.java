@@ -2,6 +2,7 @@ package io.quorate.region.serve.read;
 
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
@@ -16,6 +17,7 @@ import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.StageTimes;
 import io.quorate.region.serve.write.InFlightWrites;
+import io.quorate.region.storage.RegionStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +48,22 @@ public final class ReadLoop {
    */
   private record Waiting(Call call, long revision, long lastBatch) {}
 
-  /** A confirmed read that waits for writes in flight. */
-  private record Held(Call call, long revision, long lastBatch, long term) {}
+  /**
+   * A confirmed read that waits for writes in flight.
+   *
+   * @param mayHaveLease returns whether the key of a get may be attached to a lease; null until
+   *     that is needed
+   */
+  private record Held(
+      Call call,
+      long revision,
+      long lastBatch,
+      long term,
+      @Nullable LongPredicate mayHaveLease) {
+    Held(Call call, long revision, long lastBatch, long term) {
+      this(call, revision, lastBatch, term, null);
+    }
+  }
 
   /** What a read must wait for. */
   private enum Kind {
@@ -375,7 +392,19 @@ public final class ReadLoop {
       return true;
     }
     if (inFlight.blocks(read.term(), read.revision(), read.lastBatch(), call.footprint())) {
-      return false;
+      LongPredicate leases = read.mayHaveLease();
+      if (!call.isGet()
+          || inFlight.blocksGet(
+              read.term(),
+              read.lastBatch(),
+              call.footprint(),
+              leases == null ? any -> false : leases)) {
+        return false;
+      }
+      if (leases == null) {
+        context.post(() -> lookUpLease(read));
+        return true;
+      }
     }
     waiting--;
     if (call.isGet()) {
@@ -384,6 +413,23 @@ public final class ReadLoop {
       reader.snapshot(call, read.revision());
     }
     return true;
+  }
+
+  /**
+   * Continues a get that only revocations block. No other earlier write of its key is in flight. So
+   * only the commit of a lock can attach the key to another lease before they are applied, and a
+   * later lock commits above every revision that the caller has.
+   */
+  private void lookUpLease(Held get) {
+    Bytes key = get.call().footprint().keys().get(0);
+    RegionStore store = context.store();
+    Optional<LongPredicate> leases = context.read(get.call(), () -> {
+      boolean locked = store.locks().write(key) != null;
+      long own = store.head(key).lease();
+      return lease -> locked || lease == own;
+    });
+    executeWhenUnblocked(new Held(
+        get.call(), get.revision(), get.lastBatch(), get.term(), leases.orElse(any -> true)));
   }
 
   private void finish(Call call, RegionError error) {

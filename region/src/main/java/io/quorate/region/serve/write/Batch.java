@@ -8,14 +8,18 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.oracle.RevisionBatch;
+import io.quorate.region.order.Footprint;
 import io.quorate.region.order.InFlightBatch;
+import io.quorate.region.order.TouchedKeys;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.storage.HintReader;
 import io.quorate.region.storage.format.HeadHints;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +59,10 @@ final class Batch {
 
   private HeadHints hints = HeadHints.NONE;
 
+  // Built when mayChange first needs them.
+  private @Nullable TouchedKeys namedKeys;
+  private @Nullable List<Long> endedLeases;
+
   /**
    * @param calls commands in order; an empty list creates a fence, an entry that changes nothing
    */
@@ -63,6 +71,41 @@ final class Batch {
     this.inFlightBatch = inFlightBatch;
     this.startNanos = now;
     this.since = now;
+  }
+
+  /**
+   * Returns whether the batch really may change a key for which {@link #inFlightBatch} blocks
+   * reads. That takes the deletion of a lease's keys for a write of all keys.
+   *
+   * @param mayHaveLease returns whether the key may be attached to a lease
+   */
+  boolean mayChange(Footprint key, LongPredicate mayHaveLease) {
+    List<Long> ended = endedLeases;
+    if (ended == null) {
+      ended = new ArrayList<>(0);
+      for (Call call : calls) {
+        if (call.command() instanceof LeaseKeyCommand.DeleteKeys delete) {
+          ended.add(delete.id());
+        }
+      }
+      endedLeases = ended;
+    }
+    return ended.isEmpty()
+        || ended.stream().anyMatch(mayHaveLease::test)
+        || namedKeys().intersects(key);
+  }
+
+  private TouchedKeys namedKeys() {
+    TouchedKeys named = namedKeys;
+    if (named == null) {
+      named = new TouchedKeys(calls.stream()
+          .map(Call::command)
+          .filter(command -> !(command instanceof LeaseKeyCommand.DeleteKeys))
+          .map(Footprint::writesOf)
+          .toList());
+      namedKeys = named;
+    }
+    return named;
   }
 
   boolean isFence() {

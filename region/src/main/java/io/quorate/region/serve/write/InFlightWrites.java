@@ -6,6 +6,7 @@ import io.quorate.region.serve.call.RegionContext;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Tracks the batches of one region that may still be applied. Reads and resolved revisions wait for
@@ -80,6 +81,24 @@ public final class InFlightWrites {
     long applied = context.appliedRevision();
     for (int i = 0; i < batches.size() && batches.get(i).number <= lastBatch; i++) {
       if (batches.get(i).inFlightBatch.blocks(readTerm, revision, applied, reader)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Same for a get, which waits for the deletion of a lease's keys only if its key may be one.
+   *
+   * @param mayHaveLease returns whether the key may be attached to a lease
+   */
+  public boolean blocksGet(
+      long readTerm, long lastBatch, Footprint key, LongPredicate mayHaveLease) {
+    long applied = context.appliedRevision();
+    for (int i = 0; i < batches.size() && batches.get(i).number <= lastBatch; i++) {
+      Batch batch = batches.get(i);
+      if (batch.inFlightBatch.blocks(readTerm, Long.MAX_VALUE, applied, key)
+          && batch.mayChange(key, mayHaveLease)) {
         return true;
       }
     }
