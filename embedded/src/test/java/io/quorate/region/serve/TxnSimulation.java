@@ -408,7 +408,7 @@ class TxnSimulation {
       }
       assertThat(history.stream().filter(txn -> txn.outcome() == Outcome.COMMITTED))
           .as("%s", history)
-          .hasSizeGreaterThanOrEqualTo(bad ? 1 : 2);
+          .hasSizeGreaterThanOrEqualTo(bad ? 1 : clients * each + 1);
       // Retry: some replicas may not yet have applied late entries. Real differences remain.
       for (int round = 0; round < 5; round++) {
         scheduler.runFor(2 * SECOND);

@@ -127,7 +127,10 @@ class RetrySimulation {
                 write.outcome == Outcome.DONE ? 1L : 0L,
                 write.outcome == Outcome.NOT_DONE ? 0L : 1L);
       }
-      assertThat(writes).as("Liveness").anyMatch(write -> write.outcome == Outcome.DONE);
+      assertThat(writes)
+          .filteredOn(write -> write.outcome == Outcome.DONE)
+          .as("Liveness")
+          .hasSizeGreaterThan(writes.size() / 3);
       assertThat(history.removed).as("versions that were collected").isPositive();
     }
 

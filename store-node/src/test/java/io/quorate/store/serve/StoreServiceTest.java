@@ -20,6 +20,7 @@ import io.quorate.proto.Envelope;
 import io.quorate.proto.GetRequest;
 import io.quorate.proto.GetResponse;
 import io.quorate.proto.PutRequest;
+import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.RequestBatch;
@@ -240,6 +241,23 @@ class StoreServiceTest {
     Awaitility.await().until(() -> service.openStreams() == 0);
     regions.respondToAll();
     Awaitility.await().until(() -> service.queuedRequestBytes() == 0);
+  }
+
+  /** Only the log knows what became of the first attempt. */
+  @Test
+  void aRetryThatIsRefusedOutsideOfTheLogHasAnUnknownOutcome() {
+    stream.onNext(RequestBatch.newBuilder()
+        .setEnvelope(envelope())
+        .addRequests(Request.newBuilder()
+            .setRegionId(2)
+            .setRepeated(true)
+            .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"))))
+        .build());
+    Awaitility.await().until(() -> regions.held.size() == 1);
+    regions.held.forEach((id, sink) -> sink.accept(Response.newBuilder()
+        .setRefusal(Refusal.newBuilder().setCode(RefusalCode.NO_SPACE))
+        .build()));
+    assertThat(awaitResponses(1).get(0).getRegionError().hasIndeterminate()).isTrue();
   }
 
   private static Envelope.Builder envelope() {

@@ -9,6 +9,7 @@ import io.quorate.client.PageReader;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.datamove.model.Request.Found;
 import io.quorate.datamove.model.Request.Read;
@@ -50,6 +51,25 @@ final class RangeChecks {
 
   /** Sends one range of any kind to any store. It may fail during a disturbance. */
   void any(Random random, Requests requests) {
+    try {
+      send(random, requests);
+    } catch (StatusRuntimeException e) {
+      // As for the SDK, an error is an allowed answer.
+    }
+  }
+
+  /** Same while all leaders are up. Only a compaction may refuse the range then. */
+  private void anyThatMustEnd(Random random, Requests requests) {
+    try {
+      send(random, requests);
+    } catch (StatusRuntimeException e) {
+      assertThat(e).hasMessageContaining("compacted");
+    } catch (RefusedException e) {
+      assertThat(e).hasMessageContaining("compacted");
+    }
+  }
+
+  private void send(Random random, Requests requests) {
     int store = 1 + random.nextInt(ModelCluster.STORES);
     Read read = requests.anyRead();
     long past = Math.max(run.firstRevision(), history.minRevision() - random.nextInt(300));
@@ -62,8 +82,6 @@ final class RangeChecks {
         case 2, 3 -> bySdk(store, read, revision, stale);
         default -> byEtcd(store, read, revision, stale);
       }
-    } catch (StatusRuntimeException e) {
-      // As for the SDK, an error is an allowed answer.
     } catch (CompletionException e) {
       throw e.getCause() instanceof QuorateException failure ? failure : e;
     }
@@ -155,8 +173,8 @@ final class RangeChecks {
   }
 
   /**
-   * Checks that each endpoint's serializable ranges reach the headers of its other responses. All
-   * leaders must be up.
+   * Checks that each endpoint's serializable ranges reach the headers of its other responses, and
+   * that ranges of every kind end. All leaders must be up.
    */
   void followEndpoints(Random random, Requests requests) {
     for (int store = 1; store <= ModelCluster.STORES; store++) {
@@ -173,6 +191,9 @@ final class RangeChecks {
         }
         requireRevision("serializable range of store " + store, revision, 0, least);
         least = revision;
+      }
+      for (int i = 0; i < 6; i++) {
+        anyThatMustEnd(random, requests);
       }
     }
   }
