@@ -94,7 +94,8 @@ final class PurityTest {
       "LeaseKeyListing", "runs inside a read of LeaseQueries",
       "LeaseLoop", "a removal ends the term, and with it all that the loop has read",
       "LeaseRegistrar", "apply checks the registration again",
-      "WriterPreference", "a missing record only lets a prewrite pass, which apply checks",
+      "LockWaitLoop", "a missing record only lets a prewrite pass, which apply checks",
+      "WriteClaims", "a missing key only changes the order of the lock wait queue",
       "RegionHost", "a lease record that is missing fails the revocation, which is repeated");
 
   @ArchTest

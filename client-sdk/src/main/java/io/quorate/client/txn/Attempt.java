@@ -4,12 +4,11 @@ import io.quorate.client.Authorization;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RangeSet;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * One run of a transaction, with the keys that had conflicts in earlier runs. Immutable.
@@ -19,8 +18,7 @@ import java.util.stream.Stream;
  * @param id transaction id of this run
  * @param contended keys for which this run waits in the queue before it starts, and whether it will
  *     write them
- * @param reserved ranges that this run reserves before it starts, in key order; instead of waiting
- *     for contended keys
+ * @param reserved what this run reserves before it starts, instead of waiting for contended keys
  * @param ticket admission of the first run
  * @param authorization must permit the commit
  */
@@ -29,14 +27,11 @@ record Attempt(
     long since,
     Bytes id,
     SortedMap<Bytes, Boolean> contended,
-    List<KeyRange> reserved,
+    Reserved reserved,
     TransactionAdmission.Ticket ticket,
     Authorization authorization) {
-  /** Maximum number of reserved ranges. Part of the protocol. */
-  private static final int RESERVED_MAX = 1024;
-
   /** Number of runs after which a transaction reserves its keys, whatever its conflicts were. */
-  private static final int UNRESERVED_MAX = 16;
+  private static final int UNRESERVED_MAX = 6;
 
   /** Maximum number of contended keys. Conflicts at further keys are found again. */
   private static final int CONTENDED_MAX = 16;
@@ -46,7 +41,7 @@ record Attempt(
   }
 
   static Attempt first(Bytes id, TransactionAdmission.Ticket ticket) {
-    return new Attempt(1, 0, id, new TreeMap<>(), List.of(), ticket, Authorization.NONE);
+    return new Attempt(1, 0, id, new TreeMap<>(), Reserved.NOTHING, ticket, Authorization.NONE);
   }
 
   Attempt with(Authorization other) {
@@ -61,66 +56,54 @@ record Attempt(
   }
 
   /** Creates the next run after a conflict. */
-  Attempt after(ConflictException conflict, Bytes nextId) {
-    if (!reserved.isEmpty() || needsReservation(conflict)) {
+  Attempt after(ConflictException met, Bytes nextId) {
+    List<KeyRange> lost = lost(met);
+    if (!reserved.isEmpty() || needsReservation(met, lost)) {
       return new Attempt(
-          number + 1,
-          since,
-          nextId,
-          new TreeMap<>(),
-          reservedAfter(conflict),
-          ticket,
-          authorization);
+          number + 1, since, nextId, new TreeMap<>(), reserved.with(met), ticket, authorization);
     }
     SortedMap<Bytes, Boolean> keys = new TreeMap<>(contended);
-    if (!conflict.conflict().contended().isEmpty()) {
-      record(conflict, conflict.conflict().contended(), keys);
-    }
-    for (ForeignLock lock : conflict.conflict().inTheWay()) {
-      if (lock.range().isSingle()) {
-        record(conflict, lock.range().start(), keys);
+    for (KeyRange range : lost) {
+      if (range.isSingle() && (keys.size() < CONTENDED_MAX || keys.containsKey(range.start()))) {
+        keys.put(range.start(), met.mayWrite(range.start()));
       }
     }
     return new Attempt(number + 1, since, nextId, keys, reserved, ticket, authorization);
   }
 
   /**
-   * Returns whether the queues of single keys cannot help: plain writes ignore them, and a range
-   * has no queue.
+   * Returns where the run had conflicts. Of a range that another one reads, only its writes count.
    */
-  private boolean needsReservation(ConflictException met) {
-    Bytes key = met.conflict().contended();
-    List<KeyRange> lost = Stream.concat(
-            key.isEmpty() ? Stream.empty() : Stream.of(KeyRange.single(key)),
-            met.conflict().inTheWay().stream().map(ForeignLock::range))
-        .toList();
-    return !met.accessed().isEmpty()
-        && (number >= UNRESERVED_MAX
-            || (met.conflict().overwritten() && contended.containsKey(key))
-            || met.accessed().stream()
-                .anyMatch(range -> !range.isSingle() && lost.stream().anyMatch(range::overlaps)));
+  private static List<KeyRange> lost(ConflictException met) {
+    List<KeyRange> lost = new ArrayList<>();
+    if (!met.conflict().contended().isEmpty()) {
+      lost.add(KeyRange.single(met.conflict().contended()));
+    }
+    RangeSet readByOthers = new RangeSet();
+    for (ForeignLock lock : met.conflict().inTheWay()) {
+      if (lock.write() || lock.range().isSingle()) {
+        lost.add(lock.range());
+      } else {
+        readByOthers.add(lock.range());
+      }
+    }
+    met.written().stream().filter(readByOthers::overlaps).forEach(lost::add);
+    return lost;
   }
 
   /**
-   * Keeps the ranges of earlier runs, since the next one may take their path again. Wide ranges and
-   * the lost key always fit first.
+   * Returns whether turns at single keys cannot help: plain writes ignore them, and they do not
+   * cover a range or many keys.
    */
-  private List<KeyRange> reservedAfter(ConflictException met) {
-    RangeSet all = RangeSet.of(reserved);
-    met.accessed().forEach(all::add);
-    Bytes lost = met.conflict().contended();
-    return all.ranges().stream()
-        .sorted(Comparator.comparing(range -> range.isSingle() && !range.contains(lost)))
-        .limit(RESERVED_MAX)
-        .sorted(Comparator.comparing(KeyRange::start))
-        .toList();
-  }
-
-  private static void record(
-      ConflictException conflict, Bytes key, SortedMap<Bytes, Boolean> keys) {
-    if (keys.size() < CONTENDED_MAX || keys.containsKey(key)) {
-      keys.put(key, conflict.mayWrite(key));
-    }
+  private boolean needsReservation(ConflictException met, List<KeyRange> lost) {
+    RangeSet lostKeys = RangeSet.of(lost);
+    return !met.accessed().isEmpty()
+        && (number >= UNRESERVED_MAX
+            || (number > 1 && met.accessed().size() > CONTENDED_MAX)
+            || (met.conflict().overwritten()
+                && contended.containsKey(met.conflict().contended()))
+            || met.accessed().stream()
+                .anyMatch(range -> !range.isSingle() && lostKeys.overlaps(range)));
   }
 
   /**

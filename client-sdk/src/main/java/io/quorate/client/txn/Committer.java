@@ -2,7 +2,6 @@ package io.quorate.client.txn;
 
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RefusedException;
-import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.client.txn.CommitStep.Refusal;
@@ -11,7 +10,6 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
-import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,19 +86,12 @@ final class Committer {
       long deadlineNanos) {
     return ConflictException.accessing(
             send(attempt, start, writes, readSet, condition, deadlineNanos),
-            () -> Stream.concat(readSet.stream(), writes.stream().map(Committer::mayLock))
+            () -> Stream.concat(readSet.stream(), writes.stream().map(ConflictException::mayLock))
                 .toList())
         .thenApply(done -> {
           retryBackoff.onCommitted(attempt);
           return done;
         });
-  }
-
-  /** The placeholder of an append is another key in each attempt. */
-  private static KeyRange mayLock(KeyWrite write) {
-    return write.evaluated() instanceof TxnOp.Append append
-        ? SequentialKeys.after(append.prefix(), 0)
-        : write.keys();
   }
 
   private CompletableFuture<Done> send(

@@ -1,9 +1,11 @@
 package io.quorate.client.txn;
 
+import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.SequentialKeys;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -50,6 +52,20 @@ final class ConflictException extends RuntimeException {
     return writes == null
         ? List.of()
         : writes.stream().filter(write -> !write.blind()).map(KeyWrite::key).toList();
+  }
+
+  /** Returns the part of {@link #accessed} that the transaction may write. */
+  List<KeyRange> written() {
+    return writes == null || writes.isEmpty()
+        ? accessed
+        : writes.stream().map(ConflictException::mayLock).toList();
+  }
+
+  /** The placeholder of an append is another key in each attempt. */
+  static KeyRange mayLock(KeyWrite write) {
+    return write.evaluated() instanceof TxnOp.Append append
+        ? SequentialKeys.after(append.prefix(), 0)
+        : write.keys();
   }
 
   /** Returns whether the transaction writes the key, or true if that is not known. */

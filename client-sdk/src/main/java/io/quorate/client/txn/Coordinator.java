@@ -54,6 +54,12 @@ import org.jspecify.annotations.Nullable;
  * deadlock, and one of them continues.
  */
 public final class Coordinator {
+  /**
+   * A wait with locks gives a turn at one key only, and others may lock the next key meanwhile. So
+   * after this many waits the transaction releases its locks, and queues for all its keys.
+   */
+  private static final int MAX_PAUSES = 2;
+
   private enum Phase {
     PREWRITING,
     REQUESTING_REVISION,
@@ -232,11 +238,7 @@ public final class Coordinator {
     } else if (event instanceof LocksStay stay) {
       Slot slot = slots.get(stay.part());
       if (slot != null && slot.state == PartState.REQUESTED) {
-        if (stay.locks().stream().allMatch(lock -> self.isOlderThan(lock.owner()))) {
-          steps.add(new CommitStep.Pause(stay.part(), stay.locks(), slot.pauses++));
-        } else {
-          abort(new Conflict("an older transaction holds a lock", stay.locks()));
-        }
+        onLocksStay(slot, stay.locks());
       }
     } else if (event instanceof PauseOver over) {
       Slot slot = slots.get(over.part());
@@ -247,6 +249,16 @@ public final class Coordinator {
       abort(new Conflict(conflicted));
     } else if (event instanceof Refused refused && slots.containsKey(refused.part())) {
       abort(new Refusal(refused.code(), refused.message()));
+    }
+  }
+
+  private void onLocksStay(Slot slot, List<ForeignLock> locks) {
+    if (!locks.stream().allMatch(lock -> self.isOlderThan(lock.owner()))) {
+      abort(new Conflict("an older transaction holds a lock", locks));
+    } else if (slot.pauses >= MAX_PAUSES) {
+      abort(new Conflict("other transactions keep holding locks", locks));
+    } else {
+      steps.add(new CommitStep.Pause(slot.part.number(), locks, slot.pauses++));
     }
   }
 

@@ -49,11 +49,13 @@ public interface LockRequests {
    * A request to reserve ranges of one region, see {@link RangeReserver}.
    *
    * @param ranges in key order, at least one
+   * @param written the part of the ranges that the transaction may write
    * @param previous earlier attempt whose reservation passes to this one; empty: none
    * @param ttlMillis duration of the reservation; 0 ends it
    */
   record Reserve(
       List<KeyRange> ranges,
+      List<KeyRange> written,
       Bytes self,
       Bytes previous,
       long since,
@@ -72,6 +74,8 @@ public interface LockRequests {
           .setOver(ttlMillis == 0)
           .setReservation(LockWaitRequest.Reservation.newBuilder()
               .addAllRanges(ranges.stream().map(Wire::range).toList())
+              .setWritten(LockWaitRequest.Reservation.Written.newBuilder()
+                  .addAllRanges(written.stream().map(Wire::range).toList()))
               .setSince(since)
               .setTtlMs((int) ttlMillis)
               .setPreviousTxnId(previous.toByteString()))
@@ -79,8 +83,8 @@ public interface LockRequests {
     }
   }
 
-  /** Returns whether the ranges are reserved now. */
-  default CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
+  /** Waits for the reservation of the ranges. */
+  default CompletableFuture<Waited> reserve(Reserve request, long deadlineNanos) {
     return unsupported();
   }
 

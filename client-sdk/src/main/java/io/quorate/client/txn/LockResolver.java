@@ -40,7 +40,7 @@ public final class LockResolver {
    * Maximum wait for a lock. After it, the state of the owner is requested again, since the owner
    * may have died.
    */
-  private static final long TIMEOUT_MILLIS = 200;
+  static final long TIMEOUT_MILLIS = 200;
 
   /**
    * A transaction that waits while it holds locks goes first in the queue, since others may wait
@@ -170,10 +170,14 @@ public final class LockResolver {
   }
 
   /**
-   * Reserves ranges of one region, or ends their reservation. Returns whether they are reserved.
+   * Reserves ranges of one region, or ends their reservation. Returns whether they are reserved. If
+   * not, resolves the locks of dead owners first.
    */
   CompletableFuture<Boolean> reserve(LockRequests.Reserve request, long deadlineNanos) {
-    return requests.reserve(request, deadlineNanos);
+    return requests
+        .reserve(request, deadlineNanos)
+        .thenCompose(waited -> checkStatus(waited.locks(), RequestKind.WRITE, 0, deadlineNanos)
+            .thenApply(found -> waited.free()));
   }
 
   /** Leaves the lock wait queue of a key. */

@@ -19,7 +19,6 @@ import java.util.function.Function;
 /* Regions are reserved in key order, and a transaction never waits while it holds a later region. So there is no circular wait. */
 record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMillis) {
 
-  private static final long WAIT_MILLIS = 1000;
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -39,7 +38,14 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
   private CompletableFuture<Boolean> renew(Attempt failed, Attempt next, long deadlineNanos) {
     return inEachRegion(
         next,
-        ranges -> new Reserve(ranges, next.id(), failed.id(), next.since(), ttlMillis, 0),
+        ranges -> new Reserve(
+            ranges,
+            next.reserved().writtenIn(ranges),
+            next.id(),
+            failed.id(),
+            next.since(),
+            ttlMillis,
+            0),
         deadlineNanos);
   }
 
@@ -63,7 +69,13 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
       CompletableFuture<Void> done = CompletableFuture.allOf();
       for (Part part : parts) {
         Reserve request = new Reserve(
-            part.reads(), attempt.id(), Bytes.EMPTY, attempt.since(), ttlMillis, WAIT_MILLIS);
+            part.reads(),
+            attempt.reserved().writtenIn(part.reads()),
+            attempt.id(),
+            Bytes.EMPTY,
+            attempt.since(),
+            ttlMillis,
+            LockResolver.TIMEOUT_MILLIS);
         done = done.thenCompose(before -> await(request, deadlineNanos));
       }
       return done;
@@ -88,7 +100,7 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
         ? CompletableFuture.completedFuture(true)
         : inEachRegion(
             attempt,
-            ranges -> new Reserve(ranges, attempt.id(), Bytes.EMPTY, 0, 0, 0),
+            ranges -> new Reserve(ranges, List.of(), attempt.id(), Bytes.EMPTY, 0, 0, 0),
             System.nanoTime() + RELEASE_NANOS);
   }
 
@@ -109,7 +121,7 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
 
   private CompletableFuture<List<Part>> parts(Attempt attempt, long deadlineNanos) {
     return new RegionPartitioner(
-            requests, Integer.MAX_VALUE, List.of(), attempt.reserved(), deadlineNanos)
+            requests, Integer.MAX_VALUE, List.of(), attempt.reserved().ranges(), deadlineNanos)
         .partition();
   }
 }

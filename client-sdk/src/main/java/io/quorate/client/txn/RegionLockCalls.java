@@ -136,9 +136,9 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
   }
 
   @Override
-  public CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
+  public CompletableFuture<Waited> reserve(Reserve request, long deadlineNanos) {
     return awaitRelease(request.span(), request.message().toBuilder(), deadlineNanos)
-        .thenApply(LockWaitResponse::getFree);
+        .thenApply(RegionLockCalls::waited);
   }
 
   @Override
@@ -253,9 +253,13 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
                 .setTxnId(wait.self().toByteString())
                 .setWrites(wait.writes()),
             deadlineNanos)
-        .thenApply(response -> new Waited(
-            response.getFree(),
-            response.getLocksList().stream().map(ForeignLock::of).toList()));
+        .thenApply(RegionLockCalls::waited);
+  }
+
+  private static Waited waited(LockWaitResponse response) {
+    return new Waited(
+        response.getFree(),
+        response.getLocksList().stream().map(ForeignLock::of).toList());
   }
 
   @Override

@@ -91,11 +91,11 @@ record RetryBackoff(
 
   private CompletableFuture<Void> awaitContendedKeys(
       Attempt next, ConflictException met, long deadlineNanos) {
-    List<ForeignLock> wide = met.conflict().inTheWay().stream()
-        .filter(lock -> !lock.range().isSingle())
+    List<ForeignLock> deletions = met.conflict().inTheWay().stream()
+        .filter(lock -> lock.write() && !lock.range().isSingle())
         .toList();
-    CompletableFuture<Void> ready =
-        awaitGone(wide, deadlineNanos).thenCompose(done -> awaitLatches(next, met, deadlineNanos));
+    CompletableFuture<Void> ready = awaitGone(deletions, deadlineNanos)
+        .thenCompose(done -> awaitLatches(next, met, deadlineNanos));
     for (Map.Entry<Bytes, Boolean> key : next.contended().entrySet()) {
       ready = ready.thenCompose(done -> resolver.awaitRelease(
           key.getKey(), key.getValue(), next.since(), next.id(), deadlineNanos));

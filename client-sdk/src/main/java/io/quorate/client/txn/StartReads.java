@@ -16,22 +16,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Reads the state at the start revision of a transaction. Created for one attempt. Thread-safe.
  *
  * @param start the start revision
  * @param maxKeys maximum number of keys in a range that must be read completely
- * @param yields whether to end the attempt at a lock of a live transaction. A transaction that
- *     writes would conflict with that one anyway, and repeated pushes of its commit revision could
- *     prevent it from ever committing
+ * @param yields returns whether a read ends the attempt at a lock of a live transaction. A
+ *     transaction that writes would conflict with that one anyway, and repeated pushes of its
+ *     commit revision could prevent it from ever committing
  * @param memory receives the size of everything that is read
  */
 record StartReads(
     CommitRequests requests,
     long start,
     int maxKeys,
-    boolean yields,
+    Predicate<KeyRange> yields,
     long deadlineNanos,
     AnswerMemory memory) {
   /** Returns all keys of a range in key order. Fails if there are too many. */
@@ -56,7 +57,12 @@ record StartReads(
   /** Reads a range at the start revision. */
   CompletableFuture<RangeResult> at(KeyRange range, RangeOptions options) {
     return requests
-        .range(range, options.at(start).withBelowCompacted(), yields, deadlineNanos, memory)
+        .range(
+            range,
+            options.at(start).withBelowCompacted(),
+            yields.test(range),
+            deadlineNanos,
+            memory)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(reported(failure)));
   }
 

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  */
 public final class TransactionClient {
 
-  private static final int YIELDING_ATTEMPTS = 16;
+  private static final int YIELDING_ATTEMPTS = 4;
 
   private final CommitRequests requests;
   private final TransactionLimits limits;
@@ -151,14 +151,15 @@ public final class TransactionClient {
   }
 
   /**
-   * A function that still has conflicts after many attempts may only read. Its reads then pass
-   * locks like other reads.
+   * A function that still has conflicts after some attempts may only read. Its reads then pass
+   * locks like other reads. Those of ranges always do: turns at single keys cannot free a range.
    */
   private CompletableFuture<LiveTransaction> begin(Attempt attempt, long deadlineNanos) {
     boolean yields = attempt.number() <= YIELDING_ATTEMPTS;
     return startRevision(attempt, deadlineNanos)
         .thenApply(start -> new LiveTransaction(
-            reads(start, yields, deadlineNanos, AnswerMemory.UNLIMITED),
+            reads(
+                start, range -> yields && range.isSingle(), deadlineNanos, AnswerMemory.UNLIMITED),
             key -> yields && attempt.reserved().isEmpty() && latches.isTaken(key, attempt.id())));
   }
 
@@ -174,7 +175,8 @@ public final class TransactionClient {
     });
   }
 
-  private StartReads reads(long start, boolean yields, long deadlineNanos, AnswerMemory memory) {
+  private StartReads reads(
+      long start, Predicate<KeyRange> yields, long deadlineNanos, AnswerMemory memory) {
     return new StartReads(requests, start, limits.maxKeys(), yields, deadlineNanos, memory);
   }
 
@@ -280,7 +282,7 @@ public final class TransactionClient {
     }
     CompletableFuture<Long> current = requests.current(deadlineNanos);
     return speculation
-        .guess(txn, reads(known, /* yields= */ true, deadlineNanos, memory))
+        .guess(txn, reads(known, range -> true, deadlineNanos, memory))
         .thenCompose(guess -> {
           if (guess.isEmpty()) {
             return attemptAt(current, txn, attempt, deadlineNanos, memory);
@@ -316,7 +318,7 @@ public final class TransactionClient {
     return endOnFailure(current, attempt).thenCompose(start -> {
       Attempt started = attempt.at(start);
       boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
-      return AttemptPlan.of(txn, reads(start, yields, deadlineNanos, memory))
+      return AttemptPlan.of(txn, reads(start, range -> yields, deadlineNanos, memory))
           .thenCompose(plan -> execute(plan, started, CompletableFuture.allOf()))
           .exceptionallyCompose(failure -> again(
               started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, memory)));

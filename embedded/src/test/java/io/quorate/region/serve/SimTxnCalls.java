@@ -464,13 +464,17 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         .setWrites(wait.writes());
     return wire.request(
             wait.range().start(), wait.range(), true, Request.newBuilder().setLockWait(body))
-        .thenApply(response -> new Waited(
-            response.getLockWait().getFree(),
-            response.getLockWait().getLocksList().stream().map(ForeignLock::of).toList()));
+        .thenApply(SimTxnCalls::waited);
+  }
+
+  private static Waited waited(Response response) {
+    return new Waited(
+        response.getLockWait().getFree(),
+        response.getLockWait().getLocksList().stream().map(ForeignLock::of).toList());
   }
 
   @Override
-  public CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
+  public CompletableFuture<Waited> reserve(Reserve request, long deadlineNanos) {
     return wire.request(
             request.span().start(),
             request.span(),
@@ -480,7 +484,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
           if (response.hasRefusal()) {
             throw RefusedException.of(response.getRefusal());
           }
-          return response.getLockWait().getFree();
+          return waited(response);
         });
   }
 

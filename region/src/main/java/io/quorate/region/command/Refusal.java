@@ -88,7 +88,7 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
         new TxnKeyError.Conflict(key, revision));
   }
 
-  /** Another transaction has its turn to lock the key. */
+  /** Another request comes first at the key. */
   public static Refusal turn(Bytes key) {
     return of(
         RefusalCode.WRITE_CONFLICT,

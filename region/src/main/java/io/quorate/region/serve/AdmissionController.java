@@ -334,8 +334,7 @@ final class AdmissionController {
   }
 
   private boolean waitsForReservation(Call call, Command command, Runnable resume) {
-    return !(command instanceof TransactionCommand)
-        && paths.lockWaits().delay(call, command, resume);
+    return paths.lockWaits().delay(call, resume);
   }
 
   /**
@@ -390,7 +389,7 @@ final class AdmissionController {
   }
 
   private boolean mayLock(Call call, Command command) {
-    Optional<Refusal> conflict = reservationConflict(call, command);
+    Optional<Refusal> conflict = queueConflict(call, command);
     if (isFull(command)) {
       call.fail(context.errors().busy("the region or its store holds too many transaction locks"));
     } else {
@@ -402,6 +401,8 @@ final class AdmissionController {
   private void route(Call call, Command command) {
     if (command instanceof ResolveLocks resolve) {
       paths.deletions().resolve(call, resolve);
+    } else if (!call.idempotencyKey().repeated() && mayPassReadLocks(command, call)) {
+      paths.reads().addSnapshot(call, 0);
     } else if (LeaseRegistrar.namesLeases(command)) {
       paths.registrar().admit(call);
     } else if (call.idempotencyKey().repeated()) {
@@ -440,10 +441,10 @@ final class AdmissionController {
   }
 
   /**
-   * Returns a refusal if another transaction has its turn to lock the keys. A retried request is
-   * never refused: an earlier attempt may have been applied.
+   * Returns a refusal if the transaction would overtake another request. A retried request is never
+   * refused: an earlier attempt may have been applied.
    */
-  private Optional<Refusal> reservationConflict(Call call, Command command) {
+  private Optional<Refusal> queueConflict(Call call, Command command) {
     if (call.idempotencyKey().repeated()) {
       return Optional.empty();
     }
@@ -457,6 +458,20 @@ final class AdmissionController {
     return command instanceof OnePhaseCommit write
         ? lockWaits.check(write.txn(), write.what(), /* atOnce= */ true)
         : Optional.empty();
+  }
+
+  /**
+   * The log refuses a command if a key that any of its branches writes has a read lock. As a read,
+   * it passes these locks if it writes nothing.
+   */
+  private boolean mayPassReadLocks(Command command, Call call) {
+    if (store.locks().isEmpty() || !(command instanceof Txn || mayBeReadOnly(command, call))) {
+      return false;
+    }
+    // The deletion of a range is too expensive to try.
+    List<KeyRange> written = command.writes();
+    return written.stream().allMatch(KeyRange::isSingle)
+        && written.stream().anyMatch(key -> !store.locks().reads(key).isEmpty());
   }
 
   /** Returns whether the command may write nothing, and point reads suffice to find out. */

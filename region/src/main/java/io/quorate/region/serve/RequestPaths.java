@@ -2,7 +2,6 @@ package io.quorate.region.serve;
 
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.ReplicatedLog;
-import io.quorate.region.command.Command;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.lease.LeaseChange;
@@ -69,10 +68,9 @@ final class RequestPaths {
     Oracle oracle = services.oracle().in(NamespaceKeys.of(context.descriptor().range()));
     this.context = context;
     TxnAgeTracker ages = new TxnAgeTracker(context);
-    this.responder = new OutcomeResponder(context.errors(), ages::age);
+    this.responder = new OutcomeResponder(context.errors(), ages::age, this::onOutcome);
     this.inFlight = new InFlightWrites(context);
-    WriteResponder applied =
-        new WriteResponder(context, responder, services.scanThreads(), this::onApplied);
+    WriteResponder applied = new WriteResponder(context, responder, services.scanThreads());
     this.writes = new WriteLoop(context, config, oracle, raft, services.alarm(), inFlight, applied);
     this.handover = new Handover(context, raft, services.moves().handoverPause().toNanos());
     this.watches = watches.apply(inFlight);
@@ -120,13 +118,22 @@ final class RequestPaths {
         oracle,
         services.readerThreads(),
         services.scanThreads(),
-        writes,
+        this::submit,
         resolver,
         responder);
   }
 
-  private void onApplied(Command command, Outcome outcome) {
-    txns.turns().onOutcome(command, outcome);
+  /** Continues a command that was tried as a read, and turned out to write. */
+  private void submit(Call call) {
+    if (LeaseRegistrar.namesLeases(call.command())) {
+      registrar.admit(call);
+    } else {
+      writes.add(call);
+    }
+  }
+
+  private void onOutcome(Call call, Outcome outcome) {
+    txns.turns().onOutcome(call, outcome);
   }
 
   private void respondToLeaseQuery(Call call) {

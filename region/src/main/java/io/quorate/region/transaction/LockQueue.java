@@ -2,37 +2,46 @@ package io.quorate.region.transaction;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.region.transaction.Claim.Kind;
+import io.quorate.region.transaction.Places.Place;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Queues requests that wait for locks of a region, and grants turns at single keys. The oldest
- * transaction gets its turn first. Meanwhile the region's leader rejects prewrites of other
- * transactions for this key. The queue exists only in the leader's memory, so correctness must not
- * depend on a turn. Not thread-safe. Pure: the time is an argument.
+ * Orders all requests of a region that have met a conflict, by one rule: a request gets its turn
+ * when no lock, no turn and no older request conflicts with its keys. While it waits or has its
+ * turn, no younger request takes a conflicting lock. The queue exists only in the leader's memory,
+ * so correctness must not depend on it. Not thread-safe. Pure: the time is an argument.
  *
  * @param <W> data of a waiting request
  */
 /*
- * A turn is granted before the transaction writes anything to the log. So a transaction that has its turn at all its
- * keys will not fail because of others. A turn ends when its owner has locked the key, gives the turn up, or exceeds
- * its time.
+ * No cycle of waits can form. The owner of a turn that waits for further keys of the region loses the turn to an older
+ * request (wound-wait, Rosenkrantz et al., TODS 1978). So a request waits only for older ones, and for owners that do
+ * not wait here. Those can wait only in later regions, since clients take their turns in key order. A transaction that
+ * holds locks waits for no turn.
  */
 public final class LockQueue<W> {
-  /** Maximum number of waiting requests, and of keys with waiting requests or turns. */
+  /** Maximum number of waiting requests, and of places. */
   public static final int MAX_WAITING = 4096;
+
+  /** Limits of the places of writes. Cleanups have twice as much, so clients cannot take it all. */
+  private static final int MAX_WRITES = 1024;
+
+  private static final long MAX_WRITE_BYTES = 2 << 20;
 
   /**
    * A waiting request.
    *
-   * @param range keys to wait for; a single key if a turn is requested
+   * @param range keys to wait for
    * @param self transaction whose own locks and turns do not block it
    * @param writes whether read locks block the request, too
    * @param since start revision of the transaction's first attempt; the lowest one is served first
@@ -64,193 +73,391 @@ public final class LockQueue<W> {
    */
   public record Served<W>(W what, boolean free) {}
 
-  /** A turn at one key. */
-  private record Reservation(TxnId owner, boolean writes, long until) {}
+  /**
+   * The times of a claim, in nanoseconds.
+   *
+   * @param respondBy end of the waiting time of its request
+   * @param keepUntil end of the place if it has no turn by then, and is not claimed again
+   * @param grantNanos maximum duration of its turn
+   */
+  public record Times(long respondBy, long keepUntil, long grantNanos) {}
 
-  /** Turns and waiting requests of one key, oldest transaction first. */
-  private static final class Line<W> {
-    private final List<Reservation> reservations = new ArrayList<>(1);
-    private final List<Waiter<W>> waiting = new ArrayList<>(4);
+  private final long grantNanos;
+  private final Places<W> places = new Places<>();
 
-    boolean isTaken(TxnId by, boolean writes) {
-      for (Reservation reservation : reservations) {
-        if ((reservation.writes() || writes) && !reservation.owner().equals(by)) {
-          return true;
-        }
-      }
-      return false;
-    }
-  }
-
-  private final long reservationNanos;
-  private final Predicate<Waiter<W>> heldBack;
-  private final Map<Bytes, Line<W>> lines = new HashMap<>();
-  /** Requests without a turn that wait for one key. */
+  /** Requests without a turn that wait for the locks of one key. */
   private final Map<Bytes, List<Waiter<W>>> atKeys = new HashMap<>();
-  /** Requests that wait for a range. */
-  private final List<Waiter<W>> others = new ArrayList<>();
 
+  /** Requests without a turn that wait for the locks of a range. */
+  private final List<Waiter<W>> atRanges = new ArrayList<>();
+
+  /** Requests that the next call of {@link #due} returns. */
+  private final List<Served<W>> served = new ArrayList<>();
+
+  /** Keys whose places must be checked again. */
+  private final Set<Bytes> changedKeys = new HashSet<>();
+
+  private boolean allChanged;
+  private long lastNumber;
   private int size;
 
   /**
    * Creates an empty queue.
    *
-   * @param reservationNanos maximum duration of a turn in nanoseconds
+   * @param grantNanos maximum duration of the turn of a {@link Waiter}
    */
-  public LockQueue(long reservationNanos) {
-    this(reservationNanos, waiter -> false);
+  public LockQueue(long grantNanos) {
+    this.grantNanos = grantNanos;
   }
 
-  /** @param heldBack returns whether a request gets no turn now, although no lock blocks it */
-  public LockQueue(long reservationNanos, Predicate<Waiter<W>> heldBack) {
-    this.reservationNanos = reservationNanos;
-    this.heldBack = heldBack;
-  }
-
-  /** Returns whether there are neither waiting requests nor turns. */
+  /** Returns whether there are neither waiting requests nor places. */
   public boolean isIdle() {
-    return lines.isEmpty() && atKeys.isEmpty() && others.isEmpty();
+    return size == 0 && places.size() == 0;
   }
 
+  /** Returns the number of waiting requests. */
   public int size() {
     return size;
   }
 
+  /** Returns whether no further request may wait. */
+  public boolean isFull() {
+    return size >= MAX_WAITING || places.size() >= MAX_WAITING;
+  }
+
   /** Adds a request, which {@link #due} serves later. Returns false if the queue is full. */
   public boolean add(Waiter<W> one) {
-    if (size >= MAX_WAITING || lines.size() >= MAX_WAITING) {
+    if (one.turn()) {
+      return add(
+          Claim.ofLock(one.self(), one.since(), one.range(), one.writes()),
+          new Times(one.until(), one.until(), grantNanos),
+          one.what());
+    }
+    if (isFull()) {
       return false;
     }
     size++;
-    if (!one.turn()) {
-      (one.range().isSingle()
-              ? atKeys.computeIfAbsent(one.range().start(), key -> new ArrayList<>())
-              : others)
-          .add(one);
-      return true;
+    if (one.range().isSingle()) {
+      atKeys.computeIfAbsent(one.range().start(), key -> new ArrayList<>()).add(one);
+    } else {
+      atRanges.add(one);
     }
-    List<Waiter<W>> line = lines.computeIfAbsent(one.range().start(), key -> new Line<>()).waiting;
-    int at = line.size();
-    while (at > 0 && line.get(at - 1).since() > one.since()) {
-      at--;
-    }
-    line.add(at, one);
     return true;
+  }
+
+  /**
+   * Adds the claim of a transaction, or renews its place or turn. Returns false if the queue is
+   * full.
+   *
+   * @param request served by {@link #due} at its turn, or at the end of its waiting time
+   */
+  public boolean add(Claim claim, Times times, W request) {
+    Place<W> place = places.of(claim.owner()).stream()
+        .filter(own -> own.claim.kind() == claim.kind() && own.claim.covers(claim))
+        .findFirst()
+        .orElse(null);
+    if (place == null) {
+      if (isFull()) {
+        return false;
+      }
+      place = new Place<>(++lastNumber, claim);
+      places.add(place);
+    }
+    respond(place, /* free= */ false);
+    size++;
+    place.request = request;
+    place.respondBy = times.respondBy();
+    place.grantNanos = times.grantNanos();
+    place.until = place.granted ? place.until : times.keepUntil();
+    // Older requests may now take the other turns of the owner.
+    places.of(claim.owner()).forEach(this::changed);
+    return true;
+  }
+
+  /**
+   * Gives a place to a request that takes no locks and was refused because of locks. It keeps the
+   * age of an earlier place. Nothing happens if too many such requests have places.
+   *
+   * @param keepUntil end of the place if it has no turn by then
+   */
+  public void addRefused(Claim claim, long keepUntil, long grantNanos) {
+    long since = claim.since();
+    for (Place<W> own : places.of(claim.owner())) {
+      if (own.claim.kind() == claim.kind()) {
+        since = own.claim.since();
+        remove(own);
+      }
+    }
+    int shares = claim.kind() == Kind.CLEANUP ? 2 : 1;
+    if (places.lockFree() < shares * MAX_WRITES
+        && places.lockFreeBytes() < shares * MAX_WRITE_BYTES) {
+      Place<W> place = new Place<>(++lastNumber, claim.with(claim.owner(), since));
+      place.until = keepUntil;
+      place.grantNanos = grantNanos;
+      places.add(place);
+      changed(place);
+    }
+  }
+
+  /** Returns whether a request that takes no locks has a place. */
+  public boolean hasRefused() {
+    return places.lockFree() > 0;
+  }
+
+  /** Returns whether the owner has a place of this kind. */
+  public boolean hasPlace(TxnId owner, Kind kind) {
+    return places.of(owner).stream().anyMatch(own -> own.claim.kind() == kind);
+  }
+
+  /** Returns whether the write would change keys that a transaction has reserved. */
+  public boolean isReserved(Claim write) {
+    return write.written().stream().anyMatch(range -> isReserved(range, write.owner()));
+  }
+
+  /**
+   * Lets a write that {@link #isReserved(Claim)} wait for the end of one reservation. It takes no
+   * lock, so it need not wait for requests that have no turn yet.
+   */
+  public void delay(Claim write, W request) {
+    write.written().stream()
+        .map(range ->
+            places.rival(range, /* writes= */ true, write.owner(), LockQueue::isReservation))
+        .filter(Objects::nonNull)
+        .min(Places.BY_AGE)
+        .orElseThrow()
+        .writes
+        .add(request);
+    size++;
+  }
+
+  private static boolean isReservation(Place<?> place) {
+    return place.granted && place.claim.kind() == Kind.RESERVATION;
+  }
+
+  /**
+   * Returns whether another transaction has a reservation that a write of the range would break.
+   */
+  public boolean isReserved(KeyRange range, TxnId by) {
+    return places.rival(range, /* writes= */ true, by, LockQueue::isReservation) != null;
   }
 
   /** Returns whether another transaction has a turn at the key that excludes this one. */
   public boolean isTaken(Bytes key, TxnId by, boolean writes) {
-    Line<W> line = lines.get(key);
-    return line != null && line.isTaken(by, writes);
+    return places.rival(
+            KeyRange.single(key),
+            writes,
+            by,
+            place -> place.granted && place.claim.kind().takesLocks())
+        != null;
   }
 
-  /** Returns whether the transaction has a turn at the key. */
-  public boolean isGrantedTo(Bytes key, TxnId by) {
-    Line<W> line = lines.get(key);
-    return line != null
-        && line.reservations.stream()
-            .anyMatch(reservation -> reservation.owner().equals(by));
+  /** Returns whether a turn of the transaction includes this access. */
+  public boolean isGranted(KeyRange range, TxnId by, boolean writes) {
+    return places.of(by).stream().anyMatch(own -> own.granted && own.claim.covers(range, writes));
   }
 
   /**
-   * Removes the turns and waiting requests of a transaction at the key. Returns the removed
-   * requests.
+   * Returns whether a lock on the range would overtake another request. A transaction without a
+   * place is the youngest.
+   */
+  public boolean overtakes(KeyRange range, TxnId by, boolean writes) {
+    if (isGranted(range, by, writes)) {
+      return false;
+    }
+    Place<W> own = places.of(by).stream().min(Places.BY_AGE).orElse(null);
+    return places.rival(
+            range,
+            writes,
+            by,
+            place -> place.granted || own == null || Places.BY_AGE.compare(place, own) < 0)
+        != null;
+  }
+
+  /** Returns whether another request waits to write a key of the range. */
+  public boolean hasWriter(KeyRange range, TxnId except) {
+    return places.rival(range, /* writes= */ false, except, place -> true) != null
+        || waiters()
+            .anyMatch(
+                one -> one.writes() && !one.self().equals(except) && one.range().overlaps(range));
+  }
+
+  private Stream<Waiter<W>> waiters() {
+    return Stream.concat(atRanges.stream(), atKeys.values().stream().flatMap(List::stream));
+  }
+
+  /** Passes the reservations of an attempt to the next attempt of its transaction. */
+  public void transfer(TxnId from, TxnId to) {
+    for (Place<W> place : places.of(from)) {
+      if (place.claim.kind() == Kind.RESERVATION) {
+        places.remove(place);
+        place.claim = place.claim.with(to, place.claim.since());
+        places.add(place);
+        changed(place);
+      }
+    }
+  }
+
+  /** Removes all places of this kind of an owner. {@link #due} serves their requests. */
+  public void leave(TxnId owner, Kind kind) {
+    remove(owner, claim -> claim.kind() == kind);
+  }
+
+  /**
+   * Removes the places of a transaction at the key, except reservations. Returns their requests.
    */
   public List<W> leave(Bytes key, TxnId by) {
-    Line<W> line = lines.get(key);
-    if (line == null) {
-      return List.of();
-    }
-    line.reservations.removeIf(reservation -> reservation.owner().equals(by));
-    List<W> left = new ArrayList<>(0);
-    line.waiting.removeIf(one -> one.self().equals(by) && left.add(one.what()));
+    int before = served.size();
+    locked(key, by);
+    List<Served<W>> left = served.subList(before, served.size());
+    List<W> requests = left.stream().map(Served::what).toList();
     size -= left.size();
-    return left;
+    left.clear();
+    return requests;
   }
 
   /** Ends the turn of a transaction that has locked the key. */
   public void locked(Bytes key, TxnId by) {
-    Line<W> line = lines.get(key);
-    if (line != null) {
-      line.reservations.removeIf(reservation -> reservation.owner().equals(by));
+    locked(KeyRange.single(key), by);
+  }
+
+  /** Ends the turns of a transaction that has locked the range. Its reservations stay. */
+  public void locked(KeyRange range, TxnId by) {
+    remove(by, claim -> claim.kind() == Kind.LOCK && claim.conflicts(range, /* writes= */ true));
+  }
+
+  private void remove(TxnId owner, Predicate<Claim> selected) {
+    for (Place<W> place : places.of(owner)) {
+      if (selected.test(place.claim)) {
+        remove(place);
+      }
+    }
+  }
+
+  private void remove(Place<W> place) {
+    places.remove(place);
+    changed(place);
+    respond(place, /* free= */ false);
+    place.writes.forEach(write -> served.add(new Served<>(write, true)));
+    place.writes.clear();
+  }
+
+  private void changed(Place<W> place) {
+    if (place.claim.isSingleKey()) {
+      changedKeys.add(Places.key(place.claim));
+    } else {
+      allChanged = true;
+    }
+  }
+
+  private void respond(Place<W> place, boolean free) {
+    W request = place.request;
+    if (request != null) {
+      served.add(new Served<>(request, free));
+      place.request = null;
     }
   }
 
   /** Removes and returns the requests that are served now. */
   public List<Served<W>> due(LockView locks, long now) {
-    return due(
-        Stream.concat(atKeys.keySet().stream(), lines.keySet().stream())
-            .distinct()
-            .toList(),
-        locks,
-        now);
+    allChanged = true;
+    return due(List.copyOf(atKeys.keySet()), locks, now);
   }
 
   /** Serves requests like {@link #due(LockView, long)}, if only these keys have changed. */
   public List<Served<W>> due(Collection<Bytes> keys, LockView locks, long now) {
-    List<Served<W>> due = new ArrayList<>();
-    serve(others, null, locks, now, due);
+    serve(atRanges, locks, now);
     for (Bytes key : keys) {
       List<Waiter<W>> waiting = atKeys.get(key);
-      if (waiting != null) {
-        serve(waiting, null, locks, now, due);
-        if (waiting.isEmpty()) {
-          atKeys.remove(key);
-        }
-      }
-      Line<W> line = lines.get(key);
-      if (line != null) {
-        line.reservations.removeIf(reservation -> now - reservation.until() >= 0);
-        serve(line.waiting, line, locks, now, due);
-        if (line.waiting.isEmpty() && line.reservations.isEmpty()) {
-          lines.remove(key);
-        }
+      if (waiting != null && serve(waiting, locks, now)) {
+        atKeys.remove(key);
       }
     }
+    changedKeys.addAll(keys);
+    while (allChanged || !changedKeys.isEmpty()) {
+      List<Place<W>> affected = allChanged ? places.all() : places.near(changedKeys);
+      allChanged = false;
+      changedKeys.clear();
+      affected.forEach(place -> expire(place, now));
+      affected.forEach(place -> serve(place, locks, now));
+    }
+    List<Served<W>> due = List.copyOf(served);
+    size -= due.size();
+    served.clear();
     return due;
   }
 
-  private void serve(
-      List<Waiter<W>> waiting,
-      @Nullable Line<W> line,
-      LockView locks,
-      long now,
-      List<Served<W>> due) {
-    boolean older = false;
-    boolean olderWrites = false;
-    Iterator<Waiter<W>> all = waiting.iterator();
-    while (all.hasNext()) {
-      Waiter<W> one = all.next();
-      boolean over = now - one.until() >= 0;
-      boolean free = (line == null
-              || !(olderWrites
-                  || (older && one.writes())
-                  || line.isTaken(one.self(), one.writes())
-                  || heldBack.test(one)))
-          && !one.isBlocked(locks);
-      if (free || over) {
-        all.remove();
-        size--;
-        due.add(new Served<>(one.what(), free));
-        if (free && line != null) {
-          line.reservations.removeIf(reservation -> reservation.owner().equals(one.self()));
-          line.reservations.add(new Reservation(one.self(), one.writes(), now + reservationNanos));
-        }
-      } else {
-        older = true;
-        olderWrites |= one.writes();
-      }
+  /** Returns whether no request is left. */
+  private boolean serve(List<Waiter<W>> waiting, LockView locks, long now) {
+    waiting.removeIf(one -> {
+      boolean free = !one.isBlocked(locks);
+      return (free || now - one.until() >= 0) && served.add(new Served<>(one.what(), free));
+    });
+    return waiting.isEmpty();
+  }
+
+  private void expire(Place<W> place, long now) {
+    if (place.request == null && now - place.until >= 0) {
+      remove(place);
     }
   }
 
-  /** Removes and returns all waiting requests. Ends all turns. */
+  private void serve(Place<W> place, LockView locks, long now) {
+    if (!place.present || (place.granted && place.request == null)) {
+      return;
+    }
+    if (place.granted || isFirst(place, locks)) {
+      grant(place, now);
+    } else if (now - place.respondBy >= 0) {
+      respond(place, /* free= */ false);
+      expire(place, now);
+    }
+  }
+
+  private boolean isFirst(Place<W> place, LockView locks) {
+    Place<W> last = place.behind;
+    if ((last != null && last.present && precedes(last, place))
+        || !place.claim.blockingLocks(locks, 1).isEmpty()) {
+      return false;
+    }
+    place.behind = places.rival(place.claim, other -> precedes(other, place));
+    return place.behind == null;
+  }
+
+  /** Returns whether a waiting place must let a conflicting one go first. */
+  private boolean precedes(Place<W> other, Place<W> waiting) {
+    return excludes(other, waiting)
+        && (Places.BY_AGE.compare(other, waiting) < 0
+            || (other.granted
+                && waiting.claim.since() != Claim.HOLDS_LOCKS
+                && places.of(other.claim.owner()).stream().allMatch(own -> own.granted)));
+  }
+
+  /** Requests without locks cannot block each other. */
+  private static boolean excludes(Place<?> one, Place<?> other) {
+    return !one.claim.owner().equals(other.claim.owner())
+        && (one.claim.kind().takesLocks() || other.claim.kind().takesLocks());
+  }
+
+  private void grant(Place<W> place, long now) {
+    Predicate<Place<W>> wounded = other -> other.granted && excludes(other, place);
+    for (Place<W> other = places.rival(place.claim, wounded);
+        other != null;
+        other = places.rival(place.claim, wounded)) {
+      remove(other);
+    }
+    place.granted = true;
+    place.until = now + place.grantNanos;
+    respond(place, /* free= */ true);
+  }
+
+  /** Removes and returns all waiting requests. Ends all places. */
   public List<W> takeAll() {
-    List<W> all = new ArrayList<>(others.stream().map(Waiter::what).toList());
-    lines.values().forEach(line -> line.waiting.forEach(one -> all.add(one.what())));
-    atKeys.values().forEach(waiting -> waiting.forEach(one -> all.add(one.what())));
+    places.all().forEach(this::remove);
+    List<W> all = Stream.concat(waiters().map(Waiter::what), served.stream().map(Served::what))
+        .toList();
     atKeys.clear();
-    lines.clear();
-    others.clear();
+    atRanges.clear();
+    served.clear();
     size = 0;
     return all;
   }

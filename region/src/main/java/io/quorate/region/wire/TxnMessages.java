@@ -93,6 +93,7 @@ public final class TxnMessages {
     List<KeyRange> reserved =
         request.getReservation().getRangesList().stream().map(Wire::range).toList();
     if (reserved.size() > TxnLimits.MAX_SPANS
+        || request.getReservation().getWritten().getRangesCount() > TxnLimits.MAX_SPANS
         || reserved.stream().anyMatch(one -> one.isEmpty() || !range.contains(one))) {
       throw malformed("a reservation may have at most " + TxnLimits.MAX_SPANS
           + " ranges, not empty and within the range of its request");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.region.transaction.Claim.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +143,124 @@ final class LockQueueTest {
     assertThat(due(1 + PLACE_TIMEOUT)).containsExactly("reads");
     assertThat(queue.takeAll()).containsExactly("writes");
     assertThat(queue.isIdle()).isTrue();
+  }
+
+  private static KeyRange range(String start, String end) {
+    return KeyRange.of(Bytes.utf8(start), Bytes.utf8(end));
+  }
+
+  private void reserve(int since, KeyRange range, boolean writes) {
+    queue.add(
+        new Claim(
+            Kind.RESERVATION,
+            txn(since),
+            since,
+            List.of(range),
+            writes ? List.of(range) : List.of()),
+        new LockQueue.Times(TIMEOUT, 2 * TIMEOUT, PLACE_TIMEOUT),
+        "txn " + since);
+  }
+
+  private static Claim write(int since, KeyRange range) {
+    return new Claim(Kind.WRITE, txn(since), since, List.of(), List.of(range));
+  }
+
+  @Test
+  void aRefusedWriteKeepsItsAgeAndHoldsBackOnlyYoungerLocksOnItsKeys() {
+    lock(A, HOLDER);
+    queue.addRefused(write(20, range("a", "c")), TIMEOUT, PLACE_TIMEOUT);
+    add("older", B, 10);
+    add("younger", B, 30);
+    assertThat(due(0)).containsExactly("older");
+    assertThat(queue.overtakes(KeyRange.single(B), txn(10), true)).isFalse();
+    assertThat(queue.overtakes(range("ab", "ac"), txn(99), false)).isTrue();
+    assertThat(queue.overtakes(range("c", "d"), txn(99), true)).isFalse();
+    queue.leave(B, txn(10));
+    queue.addRefused(write(20, range("a", "c")).with(txn(20), 50), TIMEOUT, PLACE_TIMEOUT);
+    unlock(A);
+    assertThat(due(1)).isEmpty();
+    queue.leave(txn(20), Kind.WRITE);
+    assertThat(due(2)).containsExactly("younger");
+  }
+
+  @Test
+  void waitingWritesComeFirstAndThenTheOldestReservation() {
+    reserve(9, range("b", "d"), true);
+    assertThat(due(0)).containsExactly("txn 9");
+    reserve(3, range("e", "g"), true);
+    reserve(2, range("c", "f"), true);
+    reserve(4, range("x", "y"), true);
+    assertThat(queue.isReserved(write(50, range("d", "e")))).isFalse();
+    assertThat(queue.isReserved(write(50, range("a", "c")))).isTrue();
+    queue.delay(write(50, range("a", "c")), "write");
+    assertThat(due(1)).containsExactly("txn 4");
+    queue.leave(txn(9), Kind.RESERVATION);
+    assertThat(due(2)).containsExactly("write", "txn 2");
+    assertThat(due(2 + PLACE_TIMEOUT)).containsExactly("txn 3");
+    assertThat(due(2 + 2 * PLACE_TIMEOUT)).isEmpty();
+    assertThat(queue.isIdle()).isTrue();
+  }
+
+  @Test
+  void theNextAttemptKeepsTheReservationAlthoughAnOlderTransactionWaits() {
+    reserve(8, range("b", "d"), true);
+    assertThat(due(0)).containsExactly("txn 8");
+    reserve(2, range("b", "d"), true);
+    queue.transfer(txn(8), txn(9));
+    reserve(9, range("b", "d"), true);
+    assertThat(due(1)).containsExactly("txn 9");
+    assertThat(queue.isReserved(range("c", "e"), txn(9))).isFalse();
+    assertThat(queue.isReserved(range("c", "e"), txn(8))).isTrue();
+  }
+
+  @Test
+  void readersShareAReservedRange() {
+    reserve(2, range("a", "z"), false);
+    reserve(3, range("a", "z"), false);
+    reserve(4, range("b", "c"), true);
+    assertThat(due(0)).containsExactly("txn 2", "txn 3");
+  }
+
+  @Test
+  void anOwnerThatWaitsBehindAnOlderRequestLosesItsKeyToIt() {
+    add("young at a", A, 30);
+    assertThat(due(0)).containsExactly("young at a");
+    reserve(10, range("a", "c"), true);
+    assertThat(due(1)).isEmpty();
+    add("young at b", B, 30);
+    assertThat(due(2)).containsExactly("txn 10");
+    assertThat(queue.isGranted(KeyRange.single(A), txn(30), true)).isFalse();
+  }
+
+  @Test
+  void aTransactionWithLocksWaitsOnlyForLocks() {
+    add("running", A, 10);
+    assertThat(due(0)).containsExactly("running");
+    add("holds locks", A, Claim.HOLDS_LOCKS);
+    assertThat(due(1)).containsExactly("holds locks");
+  }
+
+  @Test
+  void aPlaceOutlastsItsRequestForALimitedTime() {
+    lock(A, HOLDER);
+    reserve(10, range("a", "c"), true);
+    assertThat(due(TIMEOUT)).containsExactly("txn 10 in vain");
+    assertThat(queue.overtakes(KeyRange.single(B), txn(99), false)).isTrue();
+    assertThat(due(2 * TIMEOUT)).isEmpty();
+    assertThat(queue.isIdle()).isTrue();
+  }
+
+  @Test
+  void writesOfClientsLeavePlacesForTransactionsAndCleanups() {
+    for (int i = 0; i < LockQueue.MAX_WAITING; i++) {
+      queue.addRefused(write(10 + i, KeyRange.single(A)), TIMEOUT, PLACE_TIMEOUT);
+    }
+    queue.addRefused(
+        new Claim(Kind.CLEANUP, HOLDER, 5, List.of(), List.of(KeyRange.single(B))),
+        TIMEOUT,
+        PLACE_TIMEOUT);
+    assertThat(queue.isFull()).isFalse();
+    assertThat(queue.hasPlace(HOLDER, Kind.CLEANUP)).isTrue();
   }
 
   @Test

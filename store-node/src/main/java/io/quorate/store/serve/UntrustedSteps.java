@@ -4,6 +4,8 @@ import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.Request;
+import io.quorate.proto.TxnRequest;
+import java.util.stream.Stream;
 
 /**
  * Limits what the steps of a transaction can do to others, unless they come from an operator.
@@ -32,8 +34,21 @@ final class UntrustedSteps {
         request.toBuilder().setUntrusted(true).build();
       case LOCK_WAIT ->
         request.toBuilder().setLockWait(confine(request.getLockWait(), rights)).build();
+      case TXN ->
+        mayWriteAllReads(request.getTxn(), rights)
+            ? request
+            : request.toBuilder().setUntrusted(true).build();
       default -> request;
     };
+  }
+
+  private static boolean mayWriteAllReads(TxnRequest txn, UserRights rights) {
+    return txn.getComparesList().stream()
+            .allMatch(compare -> rights.mayWrite(Wire.range(compare.getRange())))
+        && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+            .allMatch(operation -> operation.hasRange()
+                ? rights.mayWrite(Wire.range(operation.getRange().getRange()))
+                : !operation.hasTxn() || mayWriteAllReads(operation.getTxn(), rights));
   }
 
   /**

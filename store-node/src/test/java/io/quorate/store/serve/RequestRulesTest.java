@@ -59,6 +59,30 @@ class RequestRulesTest {
     return ByteString.copyFromUtf8(text);
   }
 
+  private static Request parse(String text) throws ParseException {
+    return TextFormat.parse(text, Request.class);
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // Marking needs no view of the current rules.
+  void aWriteNamesTheRulesThatHaveAdmittedIt() throws ParseException {
+    AuthImage rules = new AuthImage(7, true, new TreeMap<>(), new TreeMap<>(), 0);
+    RightsFence fence =
+        new RightsFence(null, new PermissionChecker(rules), Principal.user("web", 7));
+    for (String write :
+        List.of("put {}", "txn {}", "delete_range {}", "prewrite {}", "lease_revoke {}")) {
+      assertThat(fence.mark(parse(write)).getAuthRevision()).as(write).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void aUserCannotHoldUpWritersOfKeysThatItMayNotWrite() throws ParseException {
+    Request own = parse("txn {compares {range {start: 'a' end: 'b'}}}");
+    assertThat(UntrustedSteps.confine(own, WEB, 0)).isEqualTo(own);
+    Request nested = parse("txn {failure {txn {success {range {range {start: 'r' end: 's'}}}}}}");
+    assertThat(UntrustedSteps.confine(nested, WEB, 0).getUntrusted()).isTrue();
+  }
+
   /** Parses a request in protobuf's text format, in which ID stands for the transaction id. */
   private static Optional<String> refusal(String text, ByteString id) throws ParseException {
     Request.Builder request = Request.newBuilder().setTxnSecret(SECRET.bytes());

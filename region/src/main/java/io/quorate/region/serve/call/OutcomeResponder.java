@@ -9,6 +9,7 @@ import io.quorate.region.transaction.TxnId;
 import io.quorate.region.wire.Responses;
 import io.quorate.region.wire.TxnMessages;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 
 /**
@@ -18,11 +19,21 @@ import java.util.function.ToLongFunction;
 public final class OutcomeResponder {
   private final RegionErrorFactory errors;
   private final ToLongFunction<TxnId> lockAges;
+  private final BiConsumer<Call, Outcome> observer;
   private final LongAdder readKeys = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
 
   /** @param lockAges returns the milliseconds since this leader first saw locks of a transaction */
   public OutcomeResponder(RegionErrorFactory errors, ToLongFunction<TxnId> lockAges) {
+    this(errors, lockAges, (call, outcome) -> {});
+  }
+
+  /** @param observer receives each outcome before its response, on any thread; must not block */
+  public OutcomeResponder(
+      RegionErrorFactory errors,
+      ToLongFunction<TxnId> lockAges,
+      BiConsumer<Call, Outcome> observer) {
+    this.observer = observer;
     this.errors = errors;
     this.lockAges = lockAges;
   }
@@ -64,6 +75,7 @@ public final class OutcomeResponder {
    * @param snapshot revision of the read; 0 for a write
    */
   public void respond(Call call, Outcome outcome, long snapshot) {
+    observer.accept(call, outcome);
     if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Found found) {
       count(found);
     }

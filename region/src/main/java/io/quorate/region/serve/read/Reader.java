@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
 import io.quorate.proto.RangeRequest;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.raft.mailbox.BatchEnd;
@@ -428,7 +429,10 @@ public final class Reader {
 
   private void respondOrSubmit(
       Call call, Optional<Outcome> outcome, long revision, long gcSafePoint) {
-    if (outcome.isEmpty()) {
+    // Only the write path can register a lease that this region does not know.
+    if (outcome.isEmpty()
+        || (outcome.get() instanceof Outcome.Refused refused
+            && refused.refusal().code() == RefusalCode.LEASE_NOT_FOUND)) {
       call.request().memory().release();
       context.post(() -> writes.add(call));
     } else if (wasComplete(call, Math.min(gcSafePoint, revision), false)) {

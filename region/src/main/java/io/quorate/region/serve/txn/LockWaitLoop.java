@@ -3,41 +3,51 @@ package io.quorate.region.serve.txn;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RangeSet;
 import io.quorate.model.Wire;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.LockWaitResponse;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Command;
+import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.LockConflicts;
-import io.quorate.region.command.Operation;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
+import io.quorate.region.command.Result;
+import io.quorate.region.command.TransactionCommand;
+import io.quorate.region.command.Txn;
+import io.quorate.region.command.lease.ExpireKeys;
+import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.txn.LastAgentCommit;
+import io.quorate.region.lease.Registration;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.storage.RegionStore;
-import io.quorate.region.transaction.ContestedRanges;
+import io.quorate.region.transaction.Claim;
+import io.quorate.region.transaction.Claim.Kind;
 import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.LockQueue;
-import io.quorate.region.transaction.RangeReservations;
 import io.quorate.region.transaction.ReadLock;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.TxnKeyError;
+import io.quorate.region.transaction.WriteLock;
 import io.quorate.region.wire.TxnMessages;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /**
- * Queues requests that wait for locks at a region's leader. Rejects prewrites of keys that another
- * transaction has its turn to lock, or for which a writer waits. Runs on the region's mailbox,
- * except for methods marked otherwise.
+ * Runs the {@link LockQueue} of a region's leader: gives places to the requests that have met a
+ * conflict, and refuses the locks that would overtake them. Runs on the region's mailbox, except
+ * for methods marked otherwise.
  */
 public final class LockWaitLoop {
   /** A waiting request and its continuation. */
@@ -50,36 +60,45 @@ public final class LockWaitLoop {
   }
 
   /**
-   * How long a transaction may keep its turn at a key. Long enough to wait for its turn at other
-   * keys in the meantime. A client that dies during its turn delays the others by this time.
+   * Time for a client to use its turn, or to wait again for it. A client that dies meanwhile delays
+   * the others by this time.
    */
-  private static final long RESERVATION_NANOS = 400_000_000;
+  private static final long GRANT_NANOS = 400_000_000;
+
+  /**
+   * The turn of a user who may not write all its keys. Its read locks yield after this time too.
+   */
+  private static final long SHORT_GRANT_NANOS = 100_000_000;
+
+  /** A refused write is sent again only when the first lock is gone, and a dead one lasts 3 s. */
+  private static final long REFUSED_NANOS = 5_000_000_000L;
 
   private static final int MAX_TIMEOUT_MILLIS = 1000;
 
-  private static final TxnId NO_TRANSACTION = ContestedRanges.NO_TRANSACTION;
+  /** Stands for a request outside of transactions. */
+  private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
   private final RegionContext context;
   private final RegionStore store;
   private final ToLongFunction<TxnId> ages;
-  private final LockQueue<Parked> queue;
-  private final RangeReservations<Parked> reservations = new RangeReservations<>();
-  private final WriterPreference writers;
+  private final WriteClaims claims;
+  private final LockQueue<Parked> queue = new LockQueue<>(GRANT_NANOS);
+
+  // Copies of the queue's state for other threads.
   private volatile boolean awaited;
-  private volatile boolean reserved;
+  private volatile boolean hasRefused;
 
   /** @param ages returns the age of a transaction's locks in milliseconds */
   LockWaitLoop(RegionContext context, ToLongFunction<TxnId> ages) {
     this.context = context;
     this.store = context.store();
     this.ages = ages;
-    this.writers = new WriterPreference(context);
-    this.queue = new LockQueue<>(RESERVATION_NANOS, writers::holdsBack);
+    this.claims = new WriteClaims(store);
   }
 
   /** Returns whether no request waits, so that a tick has no work. Thread-safe. */
   boolean isIdle() {
-    return !awaited && !reserved;
+    return !awaited;
   }
 
   /** Called on the apply thread after locks were added or released. */
@@ -90,13 +109,6 @@ public final class LockWaitLoop {
     }
   }
 
-  /** Called with the outcome of each applied write. Never blocks. */
-  public void onOutcome(Command command, Outcome outcome) {
-    if (writers.onOutcome(command, outcome) && awaited) {
-      context.post(() -> serve(context.now()));
-    }
-  }
-
   private void onChanged(List<LockChange> changes) {
     Set<Bytes> keys = new HashSet<>();
     boolean wide = false;
@@ -104,38 +116,113 @@ public final class LockWaitLoop {
       if (change instanceof LockChange.Write write) {
         keys.add(write.key());
         if (write.now() != null) {
-          queue.locked(write.key(), write.now().txn());
+          queue.locked(write.now().range(), write.now().txn());
         }
       } else if (change instanceof LockChange.Read read) {
         KeyRange range = read.lock().range();
         keys.add(range.start());
         wide |= !range.isSingle();
         if (read.held()) {
-          queue.locked(range.start(), read.lock().txn());
+          queue.locked(range, read.lock().txn());
         }
       }
     }
     if (wide) {
       serve(context.now());
     } else {
-      serve(queue.due(keys, store.locks(), context.now()));
+      serve(keys);
     }
   }
 
   /** Continues the requests whose turn has come or whose waiting time has ended. */
   void serve(long now) {
     if (awaited) {
-      serve(queue.due(store.locks(), now));
-    }
-    if (reserved) {
-      serveReservations(now);
+      resume(queue.due(store.locks(), now));
     }
   }
 
-  private void serveReservations(long now) {
-    List<LockQueue.Served<Parked>> due = reservations.due(now);
-    reserved = !reservations.isIdle();
+  private void serve(Collection<Bytes> changedKeys) {
+    // Set the flag before the locks are checked, so that every later change of the locks serves the
+    // queue.
+    awaited = true;
+    resume(queue.due(changedKeys, store.locks(), context.now()));
+  }
+
+  private void resume(List<LockQueue.Served<Parked>> due) {
+    awaited = !queue.isIdle();
+    hasRefused = queue.hasRefused();
     due.forEach(served -> served.what().then().send(served.free()));
+  }
+
+  void onLeadershipLost() {
+    awaited = false;
+    hasRefused = false;
+    queue.takeAll().forEach(parked -> parked.call().fail(context.errors().notLeader()));
+  }
+
+  // ------------------------------------------------------------------ writes without locks
+
+  /**
+   * Called before a call gets its outcome. A write that has met locks takes a place, and any other
+   * outcome ends it. Thread-safe, never blocks.
+   */
+  public void onOutcome(Call call, Outcome outcome) {
+    if (call.isGet() || call.isRange()) {
+      return;
+    }
+    List<Lock> met = locksMet(outcome);
+    if (call.command() instanceof ExpireKeys expiry) {
+      boolean again = outcome instanceof Outcome.Done done
+          && done.result() instanceof Result.Leased result
+          && result.more();
+      if (again || hasRefused) {
+        asLeader(() -> expiry.keys().forEach(key -> onExpired(key, again)));
+      }
+    } else if (!met.isEmpty() && takesPlace(call.command())) {
+      long grantNanos = call.request().message().getUntrusted() ? SHORT_GRANT_NANOS : GRANT_NANOS;
+      asLeader(
+          () -> queue.addRefused(claims.of(call, met), context.now() + REFUSED_NANOS, grantNanos));
+    } else if (hasRefused && takesPlace(call.command())) {
+      asLeader(() -> queue.leave(WriteClaims.owner(call), WriteClaims.kind(call.command())));
+    }
+  }
+
+  /** A transaction asks for its places itself. One that only reads passes locks. */
+  private static boolean takesPlace(Command command) {
+    if (command instanceof LeaseCommand) {
+      return command instanceof LeaseKeyCommand.Close
+          || command instanceof LeaseKeyCommand.DeleteKeys;
+    }
+    return !(command instanceof TransactionCommand
+        || (command instanceof Txn txn && txn.isReadOnly()));
+  }
+
+  /** A write that waits for a committed deletion, which may take minutes, must not hold others. */
+  private static List<Lock> locksMet(Outcome outcome) {
+    return outcome instanceof Outcome.Refused refused
+            && refused.refusal().txnKeyError() instanceof TxnKeyError.Locks met
+            && met.locks().stream()
+                .noneMatch(lock -> lock instanceof WriteLock write && write.isCommittedDeletion())
+        ? met.locks()
+        : List.of();
+  }
+
+  private void asLeader(Runnable change) {
+    context.post(() -> {
+      if (context.term() != 0 && !store.isRetired()) {
+        change.run();
+        serve(List.of());
+      }
+    });
+  }
+
+  /** @param again whether the expiry has skipped locked keys, and will be repeated */
+  private void onExpired(ExpireKeys.Expired expired, boolean again) {
+    if (again && LockConflicts.isLocked(store.locks(), expired.key(), null)) {
+      queue.addRefused(claims.of(expired), context.now() + REFUSED_NANOS, GRANT_NANOS);
+    } else {
+      queue.leave(WriteClaims.owner(expired), Kind.CLEANUP);
+    }
   }
 
   /**
@@ -144,65 +231,30 @@ public final class LockWaitLoop {
    * @param then continues the write after the wait
    * @return false if the write need not wait
    */
-  public boolean delay(Call call, Operation write, Runnable then) {
-    if (!reserved) {
+  public boolean delay(Call call, Runnable then) {
+    if (!awaited || !takesPlace(call.command())) {
       return false;
     }
-    List<KeyRange> written = new ArrayList<>();
-    write.addWritten(written::add);
-    Optional<KeyRange> taken =
-        written.stream().filter(range -> reservations.isTaken(range, null)).findFirst();
-    // The rejection of a retry would not say what became of its earlier attempts.
-    if (taken.isEmpty() || (reservations.isFull() && call.idempotencyKey().repeated())) {
+    Claim write = claims.of(call, List.of());
+    if (!queue.isReserved(write)) {
       return false;
     }
-    // The holder of the reservation gets no read lock before this write.
-    if (writers.isAwaitedByWrite(taken.get())) {
+    if (!queue.isFull()) {
+      queue.delay(write, new Parked(call, free -> then.run()));
+    } else if (call.idempotencyKey().repeated()) {
+      // The rejection of a retry would not say what became of its earlier attempts.
       return false;
-    }
-    if (reservations.isFull()) {
-      call.fail(context.errors().busy("lock wait queue is full"));
-      return true;
-    }
-    return reservations.delay(taken.get(), new Parked(call, free -> then.run()));
-  }
-
-  private void reserve(Call call, LockWaitRequest request, TxnId self) {
-    LockWaitRequest.Reservation wanted = request.getReservation();
-    long now = context.now();
-    Served respond = free -> respond(call, LockWaitResponse.newBuilder().setFree(free));
-    if (!wanted.getPreviousTxnId().isEmpty()) {
-      reservations.transfer(TxnMessages.id(wanted.getPreviousTxnId()), self);
-    }
-    if (request.getOver()) {
-      reservations.end(self, now);
-      respond.send(/* free= */ true);
-    } else if (reservations.isFull() && !reservations.holds(self)) {
-      call.fail(context.errors().busy("lock wait queue is full"));
     } else {
-      reservations.add(new RangeReservations.Claim<>(
-          self,
-          wanted.getRangesList().stream().map(Wire::range).toList(),
-          wanted.getSince(),
-          Math.min(wanted.getTtlMs(), Protocol.MAX_RESERVATION_MILLIS) * 1_000_000L,
-          now + Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS) * 1_000_000L,
-          new Parked(call, respond)));
+      rejectAsFull(call);
     }
-    serveReservations(now);
+    return true;
   }
 
-  private void serve(List<LockQueue.Served<Parked>> due) {
-    awaited = !queue.isIdle();
-    due.forEach(served -> served.what().then().send(served.free()));
+  private void rejectAsFull(Call call) {
+    call.fail(context.errors().busy("lock wait queue is full"));
   }
 
-  void onLeadershipLost() {
-    awaited = false;
-    reserved = false;
-    writers.onLeadershipLost();
-    reservations.takeAll().forEach(parked -> parked.call().fail(context.errors().notLeader()));
-    queue.takeAll().forEach(parked -> parked.call().fail(context.errors().notLeader()));
-  }
+  // ------------------------------------------------------------------ requests to wait
 
   /** Calls back when no other transaction has a write lock in the range, or at the given time. */
   void awaitUnlocked(Call call, KeyRange range, long until, Served then) {
@@ -217,14 +269,11 @@ public final class LockWaitLoop {
   }
 
   private void await(LockQueue.Waiter<Parked> waiter) {
-    if (!queue.add(waiter)) {
-      waiter.what().call().fail(context.errors().busy("lock wait queue is full"));
-      return;
+    if (queue.add(waiter)) {
+      serve(List.of(waiter.range().start()));
+    } else {
+      rejectAsFull(waiter.what().call());
     }
-    // Set the flag before the locks are checked, so that every later change of the locks serves the
-    // queue.
-    awaited = true;
-    serve(queue.due(List.of(waiter.range().start()), store.locks(), context.now()));
   }
 
   /** Handles a request to wait for a lock or to give up a turn. The response may be sent later. */
@@ -232,59 +281,75 @@ public final class LockWaitLoop {
     LockWaitRequest request = call.request().message().getLockWait();
     KeyRange range = Wire.range(request.getRange());
     TxnId self = request.getTxnId().isEmpty() ? NO_TRANSACTION : TxnMessages.id(request.getTxnId());
-    if (request.hasReservation()) {
-      reserve(call, request, self);
-      return;
+    long until = context.now() + Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS) * 1_000_000L;
+    LockWaitRequest.Reservation reservation = request.getReservation();
+    if (!reservation.getPreviousTxnId().isEmpty()) {
+      queue.transfer(TxnMessages.id(reservation.getPreviousTxnId()), self);
     }
     if (request.getOver()) {
-      leave(List.of(range.start()), self);
-      send(call, range, self, /* free= */ true);
-      return;
-    }
-    long timeout = Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS);
-    Served respond = free -> {
-      if (request.getWrites()) {
-        writers.onServed(range, self);
+      if (request.hasReservation()) {
+        queue.leave(self, Kind.RESERVATION);
+      } else {
+        queue.locked(range, self);
       }
-      send(call, range, self, free);
-    };
-    LockQueue.Waiter<Parked> waiter = new LockQueue.Waiter<>(
-        range,
-        self,
-        request.getWrites(),
-        request.getSince(),
-        /* turn= */ request.getSince() > 0,
-        context.now() + timeout * 1_000_000L,
-        new Parked(call, respond));
-    if (waiter.writes()) {
-      writers.onWaiting(waiter);
+      serve(List.of());
+      respond(call, /* free= */ true, List::of);
+    } else if (request.hasReservation()) {
+      long ttl = Math.min(reservation.getTtlMs(), Protocol.MAX_RESERVATION_MILLIS);
+      claim(call, claimOf(reservation, self), until, ttl * 1_000_000L);
+    } else if (request.getSince() > 0) {
+      claim(
+          call,
+          Claim.ofLock(self, request.getSince(), range, request.getWrites()),
+          until,
+          GRANT_NANOS);
+    } else {
+      Served then = free -> respond(call, free, () -> locksIn(range, self));
+      await(new LockQueue.Waiter<>(
+          range, self, request.getWrites(), 0, /* turn= */ false, until, new Parked(call, then)));
     }
-    await(waiter);
   }
 
-  private void leave(List<Bytes> keys, TxnId self) {
-    for (Bytes key : keys) {
-      queue.leave(key, self).forEach(parked -> parked.then().send(/* free= */ false));
-    }
-    writers.onLeft(keys, self);
-    serve(queue.due(keys, store.locks(), context.now()));
+  private static Claim claimOf(LockWaitRequest.Reservation reservation, TxnId self) {
+    List<KeyRange> all = reservation.getRangesList().stream().map(Wire::range).toList();
+    List<KeyRange> written = reservation.hasWritten()
+        ? reservation.getWritten().getRangesList().stream()
+            .map(Wire::range)
+            .filter(RangeSet.of(all)::covers)
+            .toList()
+        : all;
+    long since = Math.max(reservation.getSince(), Claim.HOLDS_LOCKS + 1);
+    return new Claim(Kind.RESERVATION, self, since, all, written);
   }
 
-  private void send(Call call, KeyRange range, TxnId self, boolean free) {
+  private void claim(Call call, Claim claim, long until, long grantNanos) {
+    Served then = free ->
+        respond(call, free, () -> claim.blockingLocks(store.locks(), LockConflicts.MAX_NAMED));
+    if (queue.add(
+        claim,
+        new LockQueue.Times(until, until + GRANT_NANOS, grantNanos),
+        new Parked(call, then))) {
+      serve(List.of());
+    } else {
+      rejectAsFull(call);
+    }
+  }
+
+  private List<Lock> locksIn(KeyRange range, TxnId self) {
+    List<Lock> locks = new ArrayList<>(store.locks().writes(range, LockConflicts.MAX_NAMED));
+    locks.addAll(store.locks().reads(range));
+    locks.removeIf(lock -> lock.txn().equals(self));
+    return locks;
+  }
+
+  private void respond(Call call, boolean free, Supplier<List<Lock>> blocking) {
     LockWaitResponse.Builder response = LockWaitResponse.newBuilder().setFree(free);
     if (!free) {
-      List<Lock> locks = new ArrayList<>(store.locks().writes(range, LockConflicts.MAX_NAMED));
-      locks.addAll(store.locks().reads(range));
-      locks.stream()
-          .filter(lock -> !lock.txn().equals(self))
+      blocking.get().stream()
           .limit(LockConflicts.MAX_NAMED)
           .forEach(lock ->
               response.addLocks(TxnMessages.lock(lock).setAgeMs(ages.applyAsLong(lock.txn()))));
     }
-    respond(call, response);
-  }
-
-  private void respond(Call call, LockWaitResponse.Builder response) {
     if (context.ownsKeys(call)) {
       call.respond(Response.newBuilder().setLockWait(response));
     } else {
@@ -292,80 +357,142 @@ public final class LockWaitLoop {
     }
   }
 
-  /** Returns whether the lock yields, and a writer waits for it. Thread-safe. */
+  // ------------------------------------------------------------------ steps of transactions
+
+  /** Returns whether the lock yields, and a writer waits for it. */
   boolean mustYield(Lock lock) {
     return lock instanceof ReadLock
         && lock.lockHolder().yielding()
-        && writers.isContested(lock.range());
+        && !queue.isGranted(lock.range(), lock.txn(), /* writes= */ false)
+        && queue.hasWriter(lock.range(), lock.txn());
   }
 
-  /** Like the other method, and refuses locks for which a writer would have to wait again. */
+  /** Returns a refusal if a lock of the prewrite would overtake another request. */
   public Optional<Refusal> check(LockHolder holder, ReadWriteSet what) {
+    Optional<Refusal> inRange = inReadRange(holder.txn(), what);
+    if (!awaited || inRange.isPresent()) {
+      return inRange;
+    }
     return what.reads().stream()
         .filter(range -> mustYield(new ReadLock(range, holder)))
         .findFirst()
-        .map(range -> Refusal.turn(range.start()))
-        .or(() -> writers.check(holder.txn(), what, range -> isFirst(holder.txn(), range)))
-        .or(() -> check(holder.txn(), what, /* atOnce= */ false));
+        .map(range -> refuse(holder.txn(), range))
+        .or(() -> checkQueue(holder.txn(), what, /* atOnce= */ false))
+        .map(refusal -> refusal.equals(Refusal.LEASE_NOT_FOUND)
+            ? refusal
+            : lockedByOlder(holder, what).orElse(refusal));
   }
 
-  private boolean isFirst(TxnId txn, KeyRange range) {
-    return reservations.holds(txn) || (range.isSingle() && queue.isGrantedTo(range.start(), txn));
+  /**
+   * The refusal for a turn names one key, and that for locks names all. Its coordinator also gives
+   * way if one of them is older.
+   */
+  private Optional<Refusal> lockedByOlder(LockHolder holder, ReadWriteSet what) {
+    List<KeyRange> written =
+        what.writes().stream().map(ReadWriteSet.Write::keys).toList();
+    List<Lock> met = new Claim(Kind.LOCK, holder.txn(), holder.start(), what.reads(), written)
+        .blockingLocks(store.locks(), LockConflicts.MAX_NAMED);
+    return met.stream().anyMatch(lock -> lock.lockHolder().start() < holder.start())
+        ? Optional.of(Refusal.locked(met))
+        : Optional.empty();
   }
 
   /**
    * Returns a refusal if another transaction has reserved a key, and ends the turns of this one.
-   * Like a plain write it ignores the turns of others, or the queue of a hot key would never end.
+   * Like a plain write it ignores the other turns, or the queue of a hot key would never end.
    */
   public Optional<Refusal> check(LastAgentCommit last) {
     TxnId txn = last.commit().txn();
-    if (awaited) {
-      context.post(() -> leave(last.routes(), txn));
+    Optional<Refusal> inRange = inReadRange(txn, last.commit().what());
+    if (!awaited || inRange.isPresent()) {
+      return inRange;
     }
-    return last.routes().stream()
-        .filter(key -> reserved && reservations.isTaken(KeyRange.single(key), txn))
+    List<KeyRange> keys = last.routes().stream().map(KeyRange::single).toList();
+    leaveWhenQueued(txn, keys);
+    return keys.stream()
+        .filter(key -> queue.isReserved(key, txn))
         .findFirst()
-        .map(Refusal::turn);
+        .map(key -> refuse(txn, key));
   }
 
   /**
-   * Returns a refusal if another transaction has its turn at one of the keys, or has reserved it.
+   * Returns a refusal if the transaction would overtake another request.
    *
-   * @param atOnce whether the write commits immediately without locks; it then gives up its turns
-   *     at these keys
+   * @param atOnce whether it commits without locks. Then it cannot delay those who only wait, and
+   *     it gives up its turns at these keys
    */
   public Optional<Refusal> check(TxnId txn, ReadWriteSet what, boolean atOnce) {
-    if (reserved) {
-      Optional<KeyRange> taken = Stream.concat(
-              what.writes().stream().map(ReadWriteSet.Write::keys), what.reads().stream())
-          .filter(range -> reservations.isTaken(range, txn)
-              && store.locks().locksOf(txn, range).isEmpty())
-          .findFirst();
-      if (taken.isPresent()) {
-        return Optional.of(Refusal.turn(taken.get().start()));
-      }
-    }
-    // Transactions that have their turn at a reserved key wait for the end of the reservation.
-    if (!awaited || reservations.holds(txn)) {
+    Optional<Refusal> inRange = inReadRange(txn, what);
+    return !awaited || inRange.isPresent() ? inRange : checkQueue(txn, what, atOnce);
+  }
+
+  /**
+   * Returns a refusal that names a written key, if another transaction has a read lock on a range
+   * around it. A refusal that names the lock would not make released clients queue for the key.
+   */
+  private Optional<Refusal> inReadRange(TxnId txn, ReadWriteSet what) {
+    if (store.locks().isEmpty()) {
       return Optional.empty();
     }
     for (ReadWriteSet.Write write : what.writes()) {
-      if (queue.isTaken(write.key(), txn, /* writes= */ true)) {
-        return Optional.of(Refusal.turn(write.key()));
+      for (ReadLock lock : store.locks().reads(write.keys())) {
+        if (!lock.range().isSingle() && !lock.txn().equals(txn)) {
+          return Optional.of(Refusal.turn(write.key()));
+        }
       }
     }
-    for (KeyRange read : what.reads()) {
-      if (read.isSingle() && queue.isTaken(read.start(), txn, /* writes= */ false)) {
-        return Optional.of(Refusal.turn(read.start()));
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> checkQueue(TxnId txn, ReadWriteSet what, boolean atOnce) {
+    List<KeyRange> keys = new ArrayList<>(what.reads());
+    for (ReadWriteSet.Write write : what.writes()) {
+      keys.add(write.keys());
+      if (atOnce
+          ? queue.isTaken(write.key(), txn, /* writes= */ true)
+          : queue.overtakes(write.keys(), txn, /* writes= */ true) && isNew(txn, write.keys())) {
+        return Optional.of(refuse(txn, write.keys()));
+      }
+      if (!atOnce && isRevoked(write.intent()) && isNew(txn, write.keys())) {
+        return Optional.of(Refusal.LEASE_NOT_FOUND);
       }
     }
     if (atOnce) {
-      List<Bytes> keys = new ArrayList<>();
-      what.writes().forEach(write -> keys.add(write.key()));
-      what.reads().forEach(read -> keys.add(read.start()));
-      // Runs after the write has entered the region's write queue.
-      context.post(() -> leave(keys, txn));
+      leaveWhenQueued(txn, keys);
+      return Optional.empty();
     }
-    return Optional.empty();
+    return what.reads().stream()
+        .filter(range -> queue.overtakes(range, txn, /* writes= */ false) && isNew(txn, range))
+        .findFirst()
+        .map(range -> refuse(txn, range));
+  }
+
+  /** Returns whether the transaction has no lock in the range. A prewrite may be a repetition. */
+  private boolean isNew(TxnId txn, KeyRange range) {
+    return store.locks().locksOf(txn, range).isEmpty();
+  }
+
+  /** Returns whether a revocation waits for the grant under which the write puts its key. */
+  private boolean isRevoked(WriteLock.Intent write) {
+    Registration known = hasRefused && !write.delete() && write.lease() != 0
+        ? store.leases().registration(write.lease())
+        : null;
+    return known != null
+        && queue.hasPlace(
+            WriteClaims.revocation(write.lease(), known.grantRevision()), Kind.CLEANUP);
+  }
+
+  /** Ends the reservation too, since the request that comes first may wait for it. */
+  private Refusal refuse(TxnId txn, KeyRange range) {
+    queue.leave(txn, Kind.RESERVATION);
+    context.post(() -> serve(List.of()));
+    return Refusal.turn(range.start());
+  }
+
+  /** The task runs after the write has entered the region's write queue. */
+  private void leaveWhenQueued(TxnId txn, List<KeyRange> keys) {
+    if (queue.hasPlace(txn, Kind.LOCK)) {
+      asLeader(() -> keys.forEach(range -> queue.locked(range, txn)));
+    }
   }
 }

@@ -74,6 +74,9 @@ public final class TxnLoop {
   private final Map<TxnId, Pushes> pushes = new HashMap<>();
   private final LockWaitLoop lockWaits;
 
+  /** As of the last tick. */
+  private volatile List<Overdue> yielding = List.of();
+
   public TxnLoop(RegionContext context, TxnAgeTracker ages, WriteQueue writes) {
     this.context = context;
     this.store = context.store();
@@ -90,6 +93,7 @@ public final class TxnLoop {
   /** Returns whether a tick has no work. Thread-safe. */
   public boolean isIdle() {
     return ages.isEmpty()
+        && yielding.isEmpty()
         && store.locks().isEmpty()
         && !store.locks().hasCommitted()
         && lockWaits.isIdle();
@@ -110,11 +114,13 @@ public final class TxnLoop {
     ages.retain(here, now);
     pushes.keySet().retainAll(here);
     lockWaits.serve(now);
+    yielding = lockWaits.isIdle() ? List.of() : findYielding();
   }
 
   public void onLeadershipLost() {
     ages.clear();
     pushes.clear();
+    yielding = List.of();
     lockWaits.onLeadershipLost();
   }
 
@@ -156,12 +162,15 @@ public final class TxnLoop {
    * Thread-safe.
    */
   public List<Overdue> yielding(int limit) {
+    return yielding.stream().limit(limit).toList();
+  }
+
+  private List<Overdue> findYielding() {
     LockTable locks = store.locks();
     return locks.holders().stream()
         .filter(txn -> ages.age(txn) >= YIELD_AFTER_MILLIS)
         .map(txn -> locks.locksOf(txn, KeyRange.ALL))
         .filter(own -> own.stream().anyMatch(lockWaits::mustYield))
-        .limit(limit)
         .map(TxnLoop::overdue)
         .toList();
   }

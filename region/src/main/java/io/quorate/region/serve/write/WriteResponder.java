@@ -1,7 +1,6 @@
 package io.quorate.region.serve.write;
 
 import io.quorate.model.RegionError;
-import io.quorate.region.command.Command;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Txn;
 import io.quorate.region.serve.call.Call;
@@ -11,7 +10,6 @@ import io.quorate.region.storage.RegionStore;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BiConsumer;
 
 /**
  * Responds to applied writes. A result that apply has deferred, or that finds no memory now, is
@@ -22,31 +20,15 @@ public final class WriteResponder {
   private final RegionContext context;
   private final OutcomeResponder responder;
   private final Executor scanThreads;
-  private final BiConsumer<Command, Outcome> observer;
 
   /** @param scanThreads may reject tasks */
   public WriteResponder(RegionContext context, OutcomeResponder responder, Executor scanThreads) {
-    this(context, responder, scanThreads, (command, outcome) -> {});
-  }
-
-  /** @param observer receives each applied command on the mailbox, and must not block */
-  public WriteResponder(
-      RegionContext context,
-      OutcomeResponder responder,
-      Executor scanThreads,
-      BiConsumer<Command, Outcome> observer) {
-    this.observer = observer;
     this.context = context;
     this.responder = responder;
     this.scanThreads = scanThreads;
   }
 
   void respond(Call call, Outcome outcome) {
-    observer.accept(call.command(), outcome);
-    send(call, outcome);
-  }
-
-  private void send(Call call, Outcome outcome) {
     if (call.hasResponded()) {
       return;
     }
@@ -98,7 +80,7 @@ public final class WriteResponder {
     }
     if (outcome.orElse(null) instanceof Outcome.Done done
         && isUncollected(call, revision, gcSafePoint)) {
-      send(call, done);
+      respond(call, done);
     } else {
       lost(call, revision, "the region or its history has changed");
     }
