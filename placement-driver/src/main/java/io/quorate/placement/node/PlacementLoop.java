@@ -3,6 +3,7 @@ package io.quorate.placement.node;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.Bootstrap;
 import io.quorate.placement.cluster.BootstrapPlan;
@@ -20,9 +21,12 @@ import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.placement.node.member.Identity;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.placement.node.recovery.RecoveryHost;
+import io.quorate.placement.schedule.Setting;
 import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -148,8 +152,19 @@ final class PlacementLoop implements AutoCloseable {
     if (alive.size() < config.bootstrapStores() || !levels.settleBeforeBootstrap(this::wake)) {
       return;
     }
-    Bootstrap plan =
-        BootstrapPlan.plan(config.splitKeys(), alive, config.replicaCount(), image.lastId());
+    // Read again: a store may have joined since the tick has read the image.
+    Map<StoreId, StoreDescriptor> stores = group.image().stores();
+    List<String> labels = config.scheduleConfig().names(Setting.LOCATION_LABELS);
+    Bootstrap plan = BootstrapPlan.plan(
+        config.splitKeys(),
+        alive,
+        config.replicaCount(),
+        image.lastId(),
+        store -> labels.stream()
+            .map(label -> Optional.ofNullable(stores.get(store))
+                .map(known -> known.labels().get(label))
+                .orElse(""))
+            .toList());
     propose(
         plan,
         proposalResult -> LOG.info(
