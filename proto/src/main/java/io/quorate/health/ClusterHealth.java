@@ -1,5 +1,6 @@
 package io.quorate.health;
 
+import io.quorate.model.StoreNames;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreHealthReport;
 import io.quorate.proto.StoreStatus;
@@ -51,11 +52,27 @@ public final class ClusterHealth {
 
   /** Returns what needs attention, the worst first. */
   public List<Problem> problems() {
-    return Stream.concat(
+    List<Problem> found = Stream.concat(
             DivergedProcesses.of(cluster, stores),
             Problems.of(cluster, stores, regions, totals).stream())
+        .toList();
+    boolean explained = found.stream()
+        .anyMatch(problem -> !problem.early() && problem.severity() != Problem.Severity.NOTICE);
+    StoreNames names = new StoreNames(cluster.getStoresList());
+    return Stream.concat(found.stream(), tolerance().problem(explained).stream())
+        .map(problem -> new Problem(
+            problem.severity(), names.addTo(problem.message()), problem.command(), problem.early()))
         .sorted(Comparator.comparing(Problem::severity))
         .toList();
+  }
+
+  /** Returns how many failures of any processes the cluster is meant to survive. */
+  public int failuresIntended() {
+    return tolerance().intended();
+  }
+
+  private Tolerance tolerance() {
+    return new Tolerance(cluster, majorities, new PlacementVoters(cluster));
   }
 
   /** Returns whether all keys are served, and all processes and replicas are in place. */

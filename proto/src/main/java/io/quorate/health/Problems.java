@@ -4,6 +4,7 @@ import io.quorate.health.Problem.Severity;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RangeSet;
 import io.quorate.model.ServerMembers;
+import io.quorate.model.StoreNames;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.ListStoresResponse;
@@ -50,7 +51,8 @@ final class Problems {
     cluster.getStoresList().stream()
         .filter(ClosedClientPorts.of(cluster.getStoresList())::includes)
         .forEach(problems::addClosedClientPort);
-    cluster.getPlacementMembersList().forEach(problems::addPd);
+    StoreNames names = new StoreNames(cluster.getStoresList());
+    cluster.getPlacementMembersList().forEach(pd -> problems.addPd(pd, names));
     cluster.getMemberDisksList().forEach(problems::addPdDisk);
     ServerMembers.of(cluster).forEach(server -> problems.addServer(server, stores));
     problems.addPlacementShortage(cluster);
@@ -207,9 +209,12 @@ final class Problems {
     }
   }
 
-  private void addPd(MemberStatus pd) {
+  private void addPd(MemberStatus pd, StoreNames names) {
     if (ServerMembers.isVoter(pd) && !pd.getUp()) {
-      addPd(pd.getMemberId(), "at " + pd.getAddress() + " is unavailable");
+      String name = names.at(pd.getAddress());
+      addPd(
+          pd.getMemberId(),
+          "at " + pd.getAddress() + " is unavailable" + (name.isEmpty() ? "" : ", on " + name));
     }
   }
 
@@ -230,9 +235,13 @@ final class Problems {
           .findFirst()
           .ifPresent(server -> add(
               Severity.WARNING,
-              "only 2 placement drivers vote, so the failure of one stops all writes: restart server "
-                  + server.getName() + " with --add-placement-driver",
-              "quorate pd list"));
+              "only 2 placement drivers vote, so the failure of one stops all writes"
+                  + (cluster.hasPlacementPlan()
+                      ? ""
+                      : ": restart server " + server.getName() + " with --add-placement-driver"),
+              cluster.getPlacementPlan().getSize() == 2
+                  ? "quorate pd resize 3"
+                  : "quorate pd list"));
     }
   }
 
@@ -264,7 +273,8 @@ final class Problems {
         && stores.state(server.getStoreId()) == StoreState.RETIRED) {
       found.add(new Problem(
           Severity.NOTICE,
-          "server " + server.getName() + " has a placement driver, but its store is retired",
+          "server " + server.getName()
+              + " has a placement driver, but its store is retired: keep it running until another server has taken its vote",
           remove,
           /* early= */ true));
     }

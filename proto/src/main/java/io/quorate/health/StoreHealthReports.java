@@ -18,19 +18,23 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
    *     unavailable: a transfer takes a moment
    */
   Map<Long, StoreHealthReport> byStore(Set<RegionId> leaderlessBefore, long term) {
+    PlacementVoters voters = new PlacementVoters(cluster);
     StoreHealthReport.Builder common = StoreHealthReport.newBuilder()
         .setTerm(term)
         .setUnavailable(unavailable(leaderlessBefore))
+        .setFailuresLacking(new Tolerance(cluster, majorities, voters).lacking())
         .setFailuresSurvived(majorities.failuresSurvived());
     if (cluster.hasNamespace()) {
       common.setQuota(cluster.getNamespace());
     }
+    long awaited = voters.awaitedStore();
     Map<Long, StoreHealthReport> reports = new HashMap<>();
     for (ServerMember member : ServerMembers.of(cluster)) {
       reports.put(
           member.getStoreId(),
           common
-              .setIncomplete(incomplete(member))
+              .setIncomplete(incomplete(member, awaited))
+              .setPlacementChanges(voters.hasNewsFor(member))
               .setNeeded(majorities.stopRefusal(member))
               .build());
     }
@@ -47,13 +51,17 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
     return lasting == 0 ? "" : lasting + " of " + regions.size() + " regions have no leader";
   }
 
-  private String incomplete(ServerMember member) {
+  /** @param awaited the store whose server is to complete the PD group; 0 if there is none */
+  private String incomplete(ServerMember member, long awaited) {
     int missing = regions.missing(member.getStoreId());
     if (missing > 0) {
       return missing + " of " + regions.size() + " regions wait for a replica on this store";
     }
     if (isUnrecorded(member)) {
       return "the placement driver has not recorded this server yet";
+    }
+    if (awaited != 0 && member.getStoreId() == awaited) {
+      return "the placement drivers lack a voter, and wait for that of this server";
     }
     if (hasReplacedPlacement(member)) {
       return "the placement driver that this server replaces still counts for the majority";

@@ -29,6 +29,9 @@ public final class Protocol {
   /** Feature level from which a data directory has a form that release 0.8 and older refuse. */
   public static final int GUARDED_DIRECTORIES = 15;
 
+  /** Feature level from which PD's leader gives the votes of its group to other servers. */
+  public static final int INVITED_PLACEMENT = 15;
+
   /** Feature level from which a recovery that loses data begins a new epoch of the cluster. */
   public static final int CLUSTER_EPOCHS = 14;
 

@@ -27,6 +27,9 @@ public final class ServerMembers {
    */
   public static final String LABEL = "quorate-server";
 
+  /** etcd's name of a member without {@code --name}. */
+  public static final String DEFAULT_NAME = "default";
+
   private ServerMembers() {}
 
   /**
@@ -72,6 +75,18 @@ public final class ServerMembers {
         && cluster.getServersList().stream()
             .filter(server -> server.getRole() == Role.VOTER || server.getRole() == Role.LEARNER)
             .anyMatch(server -> isAt(server, store.getPeerAddress()));
+  }
+
+  /** Returns the name of a new server that joins without one: its host, or its whole address. */
+  public static String nameByAddress(ServerMember server) {
+    String address = server.getPeerUrls(0).replaceFirst("^\\w+://", "");
+    return address.replaceFirst(":2380$", "").replaceAll("[\\[\\]]", "").replace(':', '-');
+  }
+
+  /** Returns whether a new directory has the name of a record. Older ones were named alike. */
+  public static boolean hasNameOf(ServerMember record, ServerMember claim) {
+    return record.getName().equals(claim.getName())
+        || (record.getName().equals(DEFAULT_NAME) && claim.getName().equals(nameByAddress(claim)));
   }
 
   /** Returns whether one of the server's peer URLs has this host and port. */

@@ -2,8 +2,10 @@ package io.quorate.server;
 
 import io.quorate.model.ServerMembers;
 import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
+import io.quorate.proto.PlacementPlan;
 import io.quorate.server.ServerIdentity.Placement;
 import java.util.List;
 import java.util.Optional;
@@ -28,10 +30,25 @@ record CandidateRule(List<MemberStatus> listed, AdmissionRule records, String se
         .toList();
   }
 
-  /** Returns the identity that follows the listed group. */
-  ServerIdentity follow(ServerIdentity before) {
-    long id = before.placementId();
-    Placement next = next(before.placement(), role(id));
+  /** Returns the number of the server's invitation in a response to its refresh; 0 without one. */
+  static long invitationIn(ChangeServerResponse response) {
+    PlacementPlan plan = response.getTable().getPlacement();
+    return response.hasMember()
+            && plan.getInvitedStore() == response.getMember().getStoreId()
+        ? plan.getInvitation()
+        : 0;
+  }
+
+  /**
+   * Returns the identity that follows the listed group.
+   *
+   * @param invited as the leader said before it listed the group. An invitation also ends with the
+   *     promotion, which the list then shows
+   * @param newId for a PD member that this server starts
+   */
+  ServerIdentity follow(ServerIdentity before, boolean invited, long newId) {
+    long id = before.placement() == Placement.NONE ? newId : before.placementId();
+    Placement next = next(before.placement(), role(id), invited);
     if (next == Placement.JOINED
         && before.placement() == Placement.CANDIDATE
         && predecessor(id).isPresent()) {
@@ -63,14 +80,16 @@ record CandidateRule(List<MemberStatus> listed, AdmissionRule records, String se
         .orElse(Role.WAITING);
   }
 
-  private static Placement next(Placement current, Role role) {
-    if (current != Placement.CANDIDATE) {
-      return IN_GROUP.contains(role) ? current : Placement.NONE;
-    }
-    return switch (role) {
-      case LEADER, VOTER -> Placement.JOINED;
-      case REMOVED -> Placement.NONE;
-      default -> current;
+  private static Placement next(Placement current, Role role, boolean invited) {
+    boolean votes = role == Role.LEADER || role == Role.VOTER;
+    return switch (current) {
+      case NONE -> invited ? Placement.INVITED : current;
+      case INITIAL, JOINED -> IN_GROUP.contains(role) ? current : Placement.NONE;
+      case CANDIDATE, INVITED -> {
+        // A learner may be promoted at any moment, so it runs until it has been removed.
+        boolean wanted = current == Placement.CANDIDATE || invited || role == Role.LEARNER;
+        yield votes ? Placement.JOINED : wanted && role != Role.REMOVED ? current : Placement.NONE;
+      }
     };
   }
 }

@@ -1,39 +1,61 @@
 package io.quorate.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.placement.MembersClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
+import io.quorate.proto.PlacementOffer;
+import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerMember;
 import io.quorate.server.ServerIdentity.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Follows the members of the PD group: stores their addresses for the next start, and adds this
- * server's new member. Reports the removal of that member, and the refusal of the whole server. Has
- * its own thread, which waits for PD and the disk. Thread-safe.
+ * server's new member. Starts a member when the leader invites the server, and stops one that has
+ * been removed. Reports the refusal of the whole server. Has its own thread, which waits for PD and
+ * the disk. Thread-safe.
  */
 final class MembershipLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipLoop.class);
   private static final Duration SETTLED_PERIOD = Duration.ofSeconds(5);
   private static final Duration PERIOD = Duration.ofMillis(500);
+
+  /** A removal of another server may wait for the invited member. */
+  private static final Duration INVITED_PERIOD = Duration.ofMillis(200);
+
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The PD member of the server. The methods block. */
+  interface Member {
+    /** Receives the voters and learners of the PD group. */
+    void learn(List<MemberStatus> members);
+
+    /** Starts the member of the stored identity, unless it runs. */
+    void start();
+
+    /** Stops the member. Its removal is already stored. */
+    void stop();
+  }
 
   private final MembersClient group;
   private final String self;
   private final ServerDirectory directory;
-  private final Consumer<List<MemberStatus>> onMembers;
+  private final Member member;
   private final Registration registration;
-  private final Runnable onRemoval;
   private final Consumer<String> onServerRemoval;
   private final RepeatedFailureLog failures = new RepeatedFailureLog(
       "following the PD group failed",
@@ -43,55 +65,66 @@ final class MembershipLoop implements AutoCloseable {
           failure == null ? "" : ": cause=" + Futures.cause(failure).getMessage()));
   private final TaskScheduler thread = new TaskScheduler("server-members");
 
-  /**
-   * @param onMembers receives the voters and learners of the PD group
-   * @param onRemoval stops this server's PD member; its removal is already stored
-   * @param onServerRemoval receives the reason why the server must stop
-   */
+  @GuardedBy("this")
+  private Future<?> scheduled = CompletableFuture.completedFuture(null);
+
+  @GuardedBy("this")
+  private boolean refused;
+
+  /** @param onServerRemoval receives the reason why the server must stop */
   MembershipLoop(
       MembersClient group,
       String self,
       ServerDirectory directory,
-      Consumer<List<MemberStatus>> onMembers,
+      Member member,
       Registration registration,
-      Runnable onRemoval,
       Consumer<String> onServerRemoval) {
     this.registration = registration;
     this.onServerRemoval = onServerRemoval;
     this.group = group;
     this.self = self;
     this.directory = directory;
-    this.onMembers = onMembers;
-    this.onRemoval = onRemoval;
+    this.member = member;
   }
 
-  /** Runs one round on the calling thread, and schedules the next one. */
-  void run() {
-    boolean settled = false;
+  /** Runs the first round on the calling thread, and schedules the others. */
+  void start() {
+    round();
+    registration.refreshWith(thread.task("following the PD group", this::round)::wake);
+  }
+
+  /** A round that PD has asked for takes the place of the scheduled one. */
+  private synchronized void round() {
+    scheduled.cancel(false);
+    if (refused) {
+      return;
+    }
+    Duration pause = PERIOD;
     try {
       // First, so that PD knows to which server a new member belongs.
       ChangeServerResponse response = registration.refresh(group).join();
       Optional<String> refusal = refusal(response);
       if (refusal.isPresent()) {
         stop(response, refusal.get());
+        refused = true;
         return;
       }
-      ServerMember.Role role = response.getMember().getRole();
-      boolean voting = follow(
-          new CandidateRule(
-              group.list().join(), new AdmissionRule(response.getTable().getServersList()), self),
-          role == ServerMember.Role.LEARNER);
+      Placement before = directory.identity().placement();
+      Placement now = follow(response);
       // Last, because it fails on a full disk.
-      if (registration.store(response)) {
+      if (registration.store(response) || now != before) {
         // At once: from now on, earlier copies of the directory are refused.
         registration.refresh(group).join();
       }
-      settled = voting && response.hasMember() && role == ServerMember.Role.VOTER;
+      boolean settled = now != Placement.CANDIDATE
+          && response.hasMember()
+          && response.getMember().getRole() == ServerMember.Role.VOTER;
+      pause = now == Placement.INVITED ? INVITED_PERIOD : settled ? SETTLED_PERIOD : PERIOD;
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed round must not stop the loop.
       failures.failed(e);
     }
-    thread.after(settled ? SETTLED_PERIOD : PERIOD, this::run);
+    scheduled = thread.after(pause, this::round);
   }
 
   /** An older leader only reports the role. */
@@ -110,22 +143,35 @@ final class MembershipLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether the PD member needs no further change.
-   *
-   * @param learner whether the server waits for its promotion, before which its PD member cannot
-   *     vote
-   */
-  private boolean follow(CandidateRule rule, boolean learner) {
-    onMembers.accept(rule.members());
+  /** Takes one step with the PD member, and returns its relation to the group. */
+  private Placement follow(ChangeServerResponse response) {
+    CandidateRule rule = new CandidateRule(
+        group.list().join(), new AdmissionRule(response.getTable().getServersList()), self);
+    member.learn(rule.members());
+    long invitation = CandidateRule.invitationIn(response);
     ServerIdentity before = directory.identity();
-    long id = before.placementId();
-    ServerIdentity next = rule.follow(before);
+    ServerIdentity next = rule.follow(before, invitation != 0, ServerIdentity.drawPlacementId());
+    long id = next.placementId();
+    if (before.placement() == Placement.NONE && next.placement() == Placement.INVITED) {
+      LOG.info("server is invited into the PD group: pd={}", id);
+      directory.write(response.getSettings());
+    }
     directory.write(next);
     if (next.placement() == Placement.NONE && before.placement() != Placement.NONE) {
-      LOG.info("PD member was removed, the server continues as a store: pd={}", id);
-      onRemoval.run();
+      LOG.info(
+          "PD member was removed, the server continues as a store: pd={}", before.placementId());
+      member.stop();
+      directory.write(PlacementSettings.getDefaultInstance());
+    } else if (next.placement() == Placement.INVITED) {
+      member.start();
+      group
+          .servers()
+          .change(ChangeServerRequest.newBuilder()
+              .setOffer(PlacementOffer.newBuilder().setPlacementId(id).setInvitation(invitation)))
+          .join();
     } else if (next.placement() == Placement.CANDIDATE) {
+      // The PD member of a learner cannot vote before the server is promoted.
+      boolean learner = response.getMember().getRole() == ServerMember.Role.LEARNER;
       Optional<Long> predecessor = rule.predecessor(id);
       if (predecessor.isPresent()) {
         group.remove(predecessor.get()).join();
@@ -133,7 +179,7 @@ final class MembershipLoop implements AutoCloseable {
         group.add(id).join();
       }
     }
-    return next.placement() != Placement.CANDIDATE;
+    return next.placement();
   }
 
   @Override

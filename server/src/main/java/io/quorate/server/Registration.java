@@ -9,6 +9,7 @@ import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMember;
+import io.quorate.proto.StoreStats;
 import io.quorate.store.StoreIdentity;
 import io.quorate.store.StoreOwner;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps PD's record of this server, and the server's copy of all records. Below the feature level
@@ -31,6 +33,9 @@ final class Registration implements StoreOwner {
 
   private final ServerStart start;
   private volatile long nextGenerationNanos = System.nanoTime();
+
+  private volatile BooleanSupplier unreachable = () -> false;
+  private volatile Runnable refreshSoon = () -> {};
 
   Registration(ServerStart start) {
     this.start = start;
@@ -59,6 +64,25 @@ final class Registration implements StoreOwner {
               ? response.getMember().getMemberId()
               : joined.store().value();
         });
+  }
+
+  void reportReachability(BooleanSupplier isUnreachable) {
+    unreachable = isUnreachable;
+  }
+
+  @Override
+  public void addTo(StoreStats.Builder stats) {
+    stats.setUnreachable(stats.getUnreachable() || unreachable.getAsBoolean());
+  }
+
+  /** @param wake begins the next {@link #refresh} at once */
+  void refreshWith(Runnable wake) {
+    refreshSoon = wake;
+  }
+
+  @Override
+  public void onPlacementChange() {
+    refreshSoon.run();
   }
 
   /** Reports the current claim. The response has no member if PD cannot record it yet. */

@@ -6,6 +6,7 @@ import io.quorate.file.DurableFile;
 import io.quorate.file.FileStatus;
 import io.quorate.file.OwnerOnly;
 import io.quorate.placement.node.member.MemberIdentityStore;
+import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerDescription.Stage;
 import io.quorate.proto.ServerMembership;
 import io.quorate.raft.storage.DataDirectory;
@@ -139,6 +140,25 @@ public final class ServerDirectory implements AutoCloseable {
     ServerIdentity now = identity;
     return root.resolve("pd-" + now.placementId()
         + (now.rebuild().isEmpty() ? "" : "-" + URLEncoder.encode(now.rebuild(), UTF_8)));
+  }
+
+  /** Returns the settings that the PD member has inherited from the leader that invited it. */
+  PlacementSettings readSettings() {
+    try {
+      return ServerFiles.SETTINGS.read(own.path()).orElse(PlacementSettings.getDefaultInstance());
+    } catch (IOException e) {
+      throw new StoreStartException("server/" + ServerFiles.SETTINGS.name() + " cannot be read ("
+          + e + "): remove it, and give this server the options of the other placement drivers");
+    }
+  }
+
+  /** Replaces the inherited settings. The change is durable when the method returns. */
+  synchronized void write(PlacementSettings inherited) {
+    try {
+      ServerFiles.SETTINGS.write(own.path(), inherited);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns whether the server has run before, and its PD member has no data. */

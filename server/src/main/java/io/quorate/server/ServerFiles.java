@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.RestoreConsent;
 import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMembership;
@@ -15,6 +16,9 @@ final class ServerFiles {
       new MessageFile<>("restore-name", RestoreConsent.parser());
   static final MessageFile<RestorePlan> PLAN =
       new MessageFile<>("restore-plan", RestorePlan.parser());
+
+  static final MessageFile<PlacementSettings> SETTINGS =
+      new MessageFile<>("pd-settings", PlacementSettings.parser());
 
   private ServerFiles() {}
 }

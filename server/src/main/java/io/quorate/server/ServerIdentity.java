@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.file.Checksums;
 import io.quorate.proto.ServerDescription.Stage;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ record ServerIdentity(
     long placementId,
     String rebuild) {
   private static final int FORMAT = 1;
+  private static final long DRAWN_ID_MIN = 1_000_000;
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -40,6 +42,8 @@ record ServerIdentity(
     INITIAL,
     /** Not yet added to the group. */
     CANDIDATE,
+    /** Like a candidate, but only while PD's leader wants it. From feature level 15 on. */
+    INVITED,
     /** Was added later. */
     JOINED
   }
@@ -47,6 +51,11 @@ record ServerIdentity(
   ServerIdentity {
     founders = List.copyOf(founders);
     members = Collections.unmodifiableMap(new TreeMap<>(members));
+  }
+
+  /** Ids of added PD members are drawn, so that servers can join at the same time. */
+  static long drawPlacementId() {
+    return new SecureRandom().nextLong(DRAWN_ID_MIN, 10 * DRAWN_ID_MIN);
   }
 
   static ServerIdentity empty(long incarnation, Stage stage) {

@@ -13,13 +13,16 @@ import io.quorate.health.ProcessHealth;
 import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.ServerMembers;
+import io.quorate.placement.node.InheritedSettings;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
 import io.quorate.placement.node.SharedPorts;
 import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.proto.CallBackRequest;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementMember;
+import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerDescription.Stage;
 import io.quorate.proto.ServerMember;
 import io.quorate.region.oracle.OracleState;
@@ -47,6 +50,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A store and, on some servers, a PD member on the same two ports. The two share no thread,
@@ -54,8 +59,10 @@ import java.util.stream.Stream;
  * owner's thread; the other methods are thread-safe.
  */
 public final class ServerNode implements AutoCloseable {
-  /** Ids of added PD members are drawn, so that servers can join at the same time. */
-  private static final long DRAWN_ID_MIN = 1_000_000;
+  private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
+
+  /** Of the servers that the directory has last known, so many are asked for the PD group. */
+  private static final int KNOWN_CONTACTS_MAX = 8;
 
   private final ServerConfig config;
   private final MeterRegistry metrics;
@@ -69,6 +76,7 @@ public final class ServerNode implements AutoCloseable {
   private final Registration registration;
   private final DiscoveryService discovery;
   private final ServerPorts ports;
+  private final ReachabilityLoop address;
   private final StoreNode store;
   private volatile Optional<PlacementNode> placement = Optional.empty();
 
@@ -117,7 +125,8 @@ public final class ServerNode implements AutoCloseable {
     parts.push(directory);
     // PD starts before the store, and needs some space too.
     FullStoreDisk.freeLogs(ServerDirectory.store(config.dataDir()));
-    ServerMember claim = config.cluster().claim(config.member());
+    ServerMember claim =
+        config.cluster().claim(config.member().toBuilder().setName(name()).build());
     declare(restore);
     VolumeFiles volume = new VolumeFiles(config.dataDir(), directory);
     start = new ServerStart(
@@ -131,8 +140,12 @@ public final class ServerNode implements AutoCloseable {
     findCluster(claim);
     key = findKey();
     StoreConfig storeConfig = storeConfig();
-    discovery = new DiscoveryService(start, config.cluster().sharesKey() ? directory.key() : "");
     ports = new ServerPorts(storeConfig, config.clients(), config.peers(), metrics, parts);
+    discovery = new DiscoveryService(
+        start,
+        config.cluster().sharesKey() ? directory.key() : "",
+        Optional.of(ports::openToMember));
+    address = reachabilityLoop();
     refuseDiverged(volume);
     serveReferral();
     parts.push(this::stopPlacement);
@@ -148,16 +161,70 @@ public final class ServerNode implements AutoCloseable {
     Futures.ignore(store.failure().thenAccept(failure::complete));
     // The store needs PD for its last requests, and closes the ports when it stops.
     parts.push(() -> placement.ifPresent(PlacementNode::handOver));
+    followCluster(storeConfig);
+  }
+
+  private void followCluster(StoreConfig storeConfig) {
     MembershipLoop membership = new MembershipLoop(
         ServerPorts.membersOf(store),
         config.cluster().self(),
         directory,
-        this::onMembers,
+        new OwnMember(storeConfig),
         registration,
-        this::stopPlacement,
         failure::complete);
     parts.push(membership);
-    membership.run();
+    membership.start();
+    parts.push(address);
+    address.start();
+  }
+
+  private ReachabilityLoop reachabilityLoop() {
+    String self = config.cluster().self();
+    ReachabilityLoop check = new ReachabilityLoop(
+        CallBackRequest.newBuilder()
+            .setIncarnation(directory.identity().incarnation())
+            .setPeerAddress(self)
+            .build(),
+        config.peers(),
+        () -> Stream.concat(members().values().stream(), serversWithoutPlacement())
+            .filter(other -> !other.equals(self))
+            .distinct()
+            .toList(),
+        ports::openToMember);
+    registration.reportReachability(check::isUnreachable);
+    return check;
+  }
+
+  /** Lets the {@link MembershipLoop} start and stop the PD member while the store runs. */
+  private final class OwnMember implements MembershipLoop.Member {
+    private final StoreConfig storeConfig;
+
+    OwnMember(StoreConfig storeConfig) {
+      this.storeConfig = storeConfig;
+    }
+
+    @Override
+    public void learn(List<MemberStatus> members) {
+      onMembers(members);
+    }
+
+    @Override
+    public void start() {
+      if (placement.isPresent()) {
+        return;
+      }
+      try {
+        startPlacement(storeConfig);
+      } catch (RuntimeException e) {
+        stopPlacement();
+        throw e;
+      }
+    }
+
+    @Override
+    public void stop() {
+      stopPlacement();
+    }
   }
 
   /**
@@ -175,7 +242,7 @@ public final class ServerNode implements AutoCloseable {
       if (restarts) {
         check.awaitStart(this::reportDivergence);
         // A later copy of the directory must look for this process here.
-        directory.write(identity.withMembers(members()));
+        directory.write(start.locatedIdentity());
       }
       if (identity.placement() != Placement.NONE && !candidate) {
         startPlacement(storeConfig);
@@ -190,13 +257,16 @@ public final class ServerNode implements AutoCloseable {
           config.engine(),
           config.clientTls(),
           abandoned,
-          this::placementHealth,
+          this::serverHealth,
           registration,
           localMember())));
     } catch (StoreStartException e) {
       if (abandoned.isDone() && !failure.isDone()) {
         start.onStopped();
         return Optional.empty();
+      }
+      if (e.retiredStore().isPresent() && placement.isPresent()) {
+        RetiredVoter.awaitRemoval(config, members(), identity.placementId(), failure);
       }
       if (AdmissionRule.Refusal.in(String.valueOf(e.getMessage())).isPresent() && isUnused()) {
         // The directory stays usable for the cluster that the operator has meant.
@@ -205,6 +275,22 @@ public final class ServerNode implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** A server that joins without a name is named after its address. A member keeps its name. */
+  private String name() {
+    String configured = config.member().getName();
+    if (!configured.equals(ServerMembers.DEFAULT_NAME) || config.cluster().isListed()) {
+      return configured;
+    }
+    ServerIdentity identity = directory.identity();
+    return directory.membership().getTable().getServersList().stream()
+        .filter(server -> server.getIncarnation() == identity.incarnation())
+        .map(ServerMember::getName)
+        .findFirst()
+        .orElseGet(() -> identity.stage() == Stage.MEMBER && directory.hasStoreData()
+            ? configured
+            : ServerMembers.nameByAddress(config.member()));
   }
 
   /** PD learns of it whenever the server stops or is refused. */
@@ -259,10 +345,11 @@ public final class ServerNode implements AutoCloseable {
     StartRule rule = new StartRule(
         config.cluster(),
         claim,
-        random.nextLong(DRAWN_ID_MIN, 10 * DRAWN_ID_MIN),
+        ServerIdentity.drawPlacementId(),
         HexFormat.of().formatHex(secret));
     if (start.state() == StartState.DISCOVERING) {
-      new DiscoveryLoop(config, directory, rule, new DiscoveryService(start, "")).run();
+      new DiscoveryLoop(config, directory, rule, new DiscoveryService(start, "", Optional.empty()))
+          .run();
       start.onDiscovered();
     }
     directory.write(rule.resume(directory.identity(), directory.lacksPlacementData()));
@@ -273,15 +360,32 @@ public final class ServerNode implements AutoCloseable {
     return directory.identity().group(config.cluster().self());
   }
 
+  /** The PD group may have moved to other servers or addresses while this one was down. */
+  private List<String> furtherContacts() {
+    return registration.knownMembers().isEmpty()
+        ? List.of()
+        : Stream.concat(config.cluster().contacts().stream(), serversWithoutPlacement())
+            .filter(other -> !other.equals(config.cluster().self()))
+            .toList();
+  }
+
+  private Stream<String> serversWithoutPlacement() {
+    return registration.knownMembers().stream()
+        .filter(server -> server.getStoreId() != 0 && server.getPlacementId() == 0)
+        .flatMap(ServerStart::addresses)
+        .limit(KNOWN_CONTACTS_MAX);
+  }
+
   private StoreConfig storeConfig() {
     StoreConfig configured = config
         .stores()
-        .apply(Stream.concat(members().values().stream(), config.cluster().join().stream())
+        .apply(Stream.of(members().values(), config.cluster().join(), furtherContacts())
+            .flatMap(Collection::stream)
             .distinct()
             .map(Endpoint::parse)
             .toList());
     Map<String, String> labels = new HashMap<>(configured.labels());
-    labels.put(ServerMembers.LABEL, config.member().getName());
+    labels.put(ServerMembers.LABEL, start.claim().getName());
     return configured.withLabels(labels).withKey(key);
   }
 
@@ -307,9 +411,8 @@ public final class ServerNode implements AutoCloseable {
     ServerIdentity identity = directory.identity();
     boolean initial = identity.placement() == Placement.INITIAL;
     Map<Long, String> members = members();
-    PlacementConfig member = config
-        .placements()
-        .apply(directory.placement())
+    InheritedSettings inherited = new InheritedSettings(directory.readSettings());
+    PlacementConfig member = placementConfig(inherited)
         .withMember(identity.placementId(), config.cluster().self(), "", members)
         .withRebuild(initial ? identity.rebuild() : "")
         .withRejoin(!initial && members.size() > 1);
@@ -325,7 +428,7 @@ public final class ServerNode implements AutoCloseable {
         storeConfig.addresses().advertisedClient().orElseThrow().toString();
     PlacementNode node = PlacementNode.start(
         member,
-        provided,
+        inherited.applyTo(provided),
         new SharedPorts(
             clientAddress,
             this::servePeers,
@@ -335,6 +438,22 @@ public final class ServerNode implements AutoCloseable {
     placement = Optional.of(node);
     Futures.ignore(node.failure()
         .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason))));
+  }
+
+  private PlacementConfig placementConfig(InheritedSettings inherited) {
+    PlacementConfig own = config.placements().apply(directory.placement());
+    if (inherited.inherited().equals(PlacementSettings.getDefaultInstance())) {
+      return own;
+    }
+    LOG.info(
+        "PD takes the settings that its options leave out from server/pd-settings: settings={}",
+        inherited.inherited().toString().replaceAll("\\s+", " ").strip());
+    try {
+      return inherited.applyTo(own);
+    } catch (IllegalArgumentException e) {
+      throw new StoreStartException("the options contradict server/pd-settings (" + e.getMessage()
+          + "): give this server the options of the other placement drivers");
+    }
   }
 
   private void onMembers(List<MemberStatus> members) {
@@ -398,8 +517,15 @@ public final class ServerNode implements AutoCloseable {
     return store.health();
   }
 
-  private ProcessHealth placementHealth() {
+  private ProcessHealth serverHealth() {
+    return ProcessHealth.GOOD.with(Condition.STARTING, address.problem()).and(placementHealth());
+  }
 
+  private ProcessHealth placementHealth() {
+    if (directory.identity().placement() == Placement.INVITED) {
+      // A server that serves must not fail its probes while its new member catches up.
+      return ProcessHealth.GOOD;
+    }
     return ProcessHealth.GOOD
         .with(
             Condition.STARTING,

@@ -1,6 +1,8 @@
 package io.quorate.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.model.ServerMembers;
+import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.placement.node.member.AdmissionRule.Refusal;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.RestoreConsent;
@@ -17,7 +19,6 @@ import io.quorate.server.RestartRule.Step;
 import io.quorate.store.StoreIdentity;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -60,6 +61,7 @@ final class ServerStart {
 
   private volatile Optional<StoreIdentity> store;
   private volatile Optional<RestoreConsent> consent;
+  private volatile Map<Long, String> moved = Map.of();
 
   /** Only {@link #store} uses it, which one thread calls at a time. */
   private volatile boolean hasOwnRun;
@@ -150,9 +152,38 @@ final class ServerStart {
     } else if (step instanceof Step.Restore restore) {
       adopt(restore.plan());
     } else if (step instanceof Step.Start) {
+      moved = movedMembers(found);
       enter(StartState.REGISTERING);
     }
     return step;
+  }
+
+  /** Returns the PD members that respond at a new address, and not at their stored one. */
+  private Map<Long, String> movedMembers(Map<String, ServerDescription> found) {
+    Map<Long, String> stored = volume.identity().members();
+    AdmissionRule admission = new AdmissionRule(records().getServersList());
+    Map<Long, String> members = new HashMap<>();
+    found.forEach((address, other) -> {
+      long id = other.getClaim().getPlacementId();
+      ServerDescription atStored = found.get(stored.getOrDefault(id, ""));
+      if (stored.containsKey(id)
+          && id != volume.identity().placementId()
+          && other.getClusterId() == clusterId()
+          && ServerMembers.isAt(other.getClaim(), address)
+          && admission.contradiction(other.getClaim()).isEmpty()
+          && (atStored == null || atStored.getIncarnation() != other.getIncarnation())) {
+        members.put(id, address);
+      }
+    });
+    return members;
+  }
+
+  /** Returns the identity with the addresses that the last {@link #check} has found. */
+  ServerIdentity locatedIdentity() {
+    ServerIdentity identity = volume.identity();
+    Map<Long, String> members = new HashMap<>(identity.members());
+    members.putAll(moved);
+    return identity.withMembers(identity.withMembers(members).group(settings.self()));
   }
 
   /**
@@ -175,10 +206,9 @@ final class ServerStart {
     queried.add(settings.self());
     while (found.values().stream().noneMatch(RestoreRule::isLive)) {
       // A restore needs the servers without a PD, too, and those that this copy does not know yet.
-      ServerDescription own = describe();
-      Set<String> further =
-          new TreeSet<>(own.getRestore().hasConsent() ? settings.contacts() : List.of());
-      Stream.concat(Stream.of(own), found.values().stream())
+      // The options also have the addresses of servers that have moved together.
+      Set<String> further = new TreeSet<>(settings.contacts());
+      Stream.concat(Stream.of(describe()), found.values().stream())
           .flatMap(RestoreRule::membersKnownTo)
           .flatMap(ServerStart::addresses)
           .forEach(further::add);
@@ -208,7 +238,7 @@ final class ServerStart {
     return contacts.size() == 1 ? new TreeSet<>() : contacts;
   }
 
-  private static Stream<String> addresses(ServerMember server) {
+  static Stream<String> addresses(ServerMember server) {
     return server.getPeerUrlsList().stream()
         .map(url -> url.substring(url.indexOf("://") + "://".length()));
   }

@@ -96,7 +96,7 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
         .filter(group -> knowsKey
             || group.getMembersList().stream()
                 .allMatch(each -> each.getPeerAddress().isEmpty()))
-        .<Step>map(group -> new Step.Start(join(own, group, records(found)), key))
+        .<Step>map(group -> new Step.Start(join(own, group, table(found)), key))
         .orElseGet(
             () -> new Step.Wait(
                 showsCluster(found) ? Stage.JOINING : own.stage(),
@@ -121,11 +121,14 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
 
   /** Returns the newest records of the servers; empty if no server has sent any. */
   private static List<ServerMember> records(Findings found) {
+    return table(found).getServersList();
+  }
+
+  private static ServerTable table(Findings found) {
     return members(found)
         .map(ServerDescription::getTable)
         .max(Comparator.comparingLong(ServerTable::getVersion))
-        .map(ServerTable::getServersList)
-        .orElse(List.of());
+        .orElse(ServerTable.getDefaultInstance());
   }
 
   private static boolean showsCluster(Findings found) {
@@ -156,13 +159,20 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
             Stage.NEW, "the first server listens for an existing cluster before it creates one");
   }
 
-  private ServerIdentity join(
-      ServerIdentity own, MembersResponse group, List<ServerMember> records) {
+  private ServerIdentity join(ServerIdentity own, MembersResponse group, ServerTable table) {
+    List<ServerMember> records = table.getServersList();
     Map<Long, String> members = group.getMembersList().stream()
         .collect(Collectors.toMap(PlacementMember::getMemberId, PlacementTraffic::peerAddress));
     ServerIdentity joined = own.withMembers(members);
     Optional<ServerMember> predecessor =
         new AdmissionRule(records).memberAt(claim).filter(member -> member.getStoreId() != 0);
+    if (table.getPlacement().getSize() > 0
+        && predecessor
+            .filter(member -> member.getRole() == ServerMember.Role.VOTER)
+            .isPresent()) {
+      // Another server may take the lost vote at any moment, so the leader decides which one does.
+      return joined;
+    }
     boolean replaces = settings.idIn(members) != 0
         || predecessor.filter(member -> member.getPlacementId() != 0).isPresent();
     // An added member may start with the command line with which it once created the cluster.
@@ -182,8 +192,12 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
     if (!settings.rebuild().isEmpty() && !settings.rebuild().equals(own.rebuild())) {
       return own.inNewGroup(settings, List.of());
     }
-    if (own.placement() == Placement.NONE) {
-      return settings.addPlacement() ? own.withPlacement(Placement.CANDIDATE, newId) : own;
+    if (own.placement() == Placement.NONE
+        || (own.placement() == Placement.INVITED && lacksPlacementData)) {
+      // If the invitation is still open, the server follows it again with a new id.
+      return settings.addPlacement()
+          ? own.withPlacement(Placement.CANDIDATE, newId)
+          : own.withPlacement(Placement.NONE, 0);
     }
     boolean alone = own.members().keySet().equals(Set.of(own.placementId()));
 

@@ -21,6 +21,7 @@ final class CarelessOperator {
   private static final List<String> ADDRESSES =
       List.of("a:2380", "b:2380", "c:2380", "d:2380", "e:2380");
   private static final int FOUNDERS = 3;
+  private static final int DOWN_AFTER_ROUNDS = 6;
 
   private final Random random;
   private final SimCluster cluster;
@@ -32,6 +33,7 @@ final class CarelessOperator {
   CarelessOperator(long seed, boolean oldRules) {
     random = new Random(new SplittableRandom(seed).nextLong());
     cluster = new SimCluster(oldRules, random);
+    cluster.leader().setDownAfter(DOWN_AFTER_ROUNDS);
     steps = cluster.history();
     List<String> founders = ADDRESSES.subList(0, FOUNDERS);
     for (String address : ADDRESSES) {

@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.health.ClusterHealth;
+import io.quorate.health.PlacementVoters;
 import io.quorate.health.RegionState;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -22,17 +23,22 @@ import io.quorate.placement.cluster.UpdateServers;
 import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.placement.node.member.AdmissionRule.Refusal;
 import io.quorate.placement.node.member.MemberChangeRule;
+import io.quorate.placement.node.member.OfferRule;
 import io.quorate.placement.node.member.ServerChangeRule;
 import io.quorate.placement.registry.AddressClaim;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.PlacementOffer;
+import io.quorate.proto.PlacementPlan;
 import io.quorate.proto.Replication;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerTable;
+import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import io.quorate.server.ServerIdentity.Placement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +56,7 @@ import java.util.stream.Collectors;
  */
 final class SimLeader {
   private static final int REPLICAS = 3;
+  private static final int DISCONNECTED_ROUNDS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final SimCluster cluster;
@@ -58,9 +65,31 @@ final class SimLeader {
   /** The stores that vote in the region. */
   private final Set<Long> replicas = new TreeSet<>();
 
+  /** By store: the rounds since its last heartbeat to the present leader. */
+  private final Map<Long, Integer> silence = new HashMap<>();
+
+  private long leadingProcess;
+  private int downAfterRounds = Integer.MAX_VALUE;
+
   SimLeader(SimCluster cluster) {
     this.cluster = cluster;
     this.placement = cluster.placement();
+  }
+
+  void setDownAfter(int rounds) {
+    downAfterRounds = rounds;
+  }
+
+  /** The part of an address before a dot, if it has one. */
+  static String zoneOf(String address) {
+    return address.substring(0, Math.max(0, address.indexOf('.')));
+  }
+
+  private StoreState liveness(long store) {
+    int rounds = silence.getOrDefault(store, 0);
+    return rounds >= downAfterRounds
+        ? StoreState.DOWN
+        : rounds >= DISCONNECTED_ROUNDS ? StoreState.DISCONNECTED : StoreState.UP;
   }
 
   private ClusterImage image() {
@@ -83,13 +112,25 @@ final class SimLeader {
     Set<Long> connected =
         connected().stream().map(server -> server.disk.store).collect(Collectors.toSet());
     ListStoresResponse.Builder listing = ListStoresResponse.newBuilder()
-        .setReplication(Replication.newBuilder().setMaxReplicas(REPLICAS))
+        .setReplication(Replication.newBuilder().setMaxReplicas(REPLICAS).addLocationLabels("zone"))
         .addAllServers(image().servers().getServersList())
         .addAllPlacementMembers(placement.members());
+    ServerTable table = image().servers();
+    if (!cluster.hasOldRules() && table.getServersCount() > 0) {
+      listing.setPlacementPlan(
+          table.getPlacement().getSize() > 0
+              ? table.getPlacement()
+              : PlacementVoters.firstPlan(placement.members()));
+    }
     image()
         .stores()
         .forEach((id, store) -> listing.addStores(StoreStatus.newBuilder()
-            .setStore(Wire.store(store))
+            .setStore(
+                store.state() == State.UP && !connected.contains(id.value())
+                    ? Wire.store(store).toBuilder()
+                        .setState(liveness(id.value()))
+                        .build()
+                    : Wire.store(store))
             .setStats(StoreStats.getDefaultInstance())
             .setUnresponsive(!connected.contains(id.value()))
             .setSilenceMs(connected.contains(id.value()) ? 0 : TIMEOUT.toMillis())));
@@ -162,7 +203,7 @@ final class SimLeader {
         disk.storeIncarnation,
         server.address(),
         server.address(),
-        Map.of(ServerMembers.LABEL, server.line.name()),
+        Map.of(ServerMembers.LABEL, server.line.name(), "zone", zoneOf(server.address())),
         State.UP);
     Duration waited = Duration.ofSeconds(server.waitedSeconds++);
     Map<Long, StoreStatus> reported = listing.getStoresList().stream()
@@ -224,11 +265,17 @@ final class SimLeader {
   }
 
   private void record(List<ServerMember> servers) {
-    if (!servers.equals(image().servers().getServersList())) {
+    record(servers, listing().getPlacementPlan());
+  }
+
+  private void record(List<ServerMember> servers, PlacementPlan plan) {
+    if (!servers.equals(image().servers().getServersList())
+        || !plan.equals(listing().getPlacementPlan())) {
       placement.commit(image()
           .with(new UpdateServers(ServerTable.newBuilder()
               .setVersion(image().servers().getVersion() + 1)
               .addAllServers(servers)
+              .setPlacement(plan)
               .build()))
           .image());
     }
@@ -258,14 +305,44 @@ final class SimLeader {
     cluster.onRecorded(disk);
     CandidateRule rule = new CandidateRule(
         placement.members(), new AdmissionRule(table.getServersList()), server.address());
-    disk.identity = rule.follow(disk.identity);
-    if (disk.identity.placement() == Placement.CANDIDATE) {
+    long invitation = CandidateRule.invitationIn(response.build());
+    boolean wasInvited = disk.identity.placement() == Placement.INVITED;
+    disk.identity = rule.follow(disk.identity, invitation != 0, cluster.nextNumber());
+    if (wasInvited && disk.identity.placement() == Placement.INVITED) {
+      // A round later than the identity, so that a crash can come between them.
+      offer(disk, invitation);
+    } else if (wasInvited && disk.identity.placement() == Placement.NONE) {
+      cluster.reached("withdrawn invitation");
+    } else if (disk.identity.placement() == Placement.CANDIDATE) {
       rule.predecessor(disk.seat).ifPresentOrElse(this::removeSeat, () -> {
         if (groupRule().add(disk.seat, member.get().getRole())
             instanceof MemberChangeRule.Step.Change) {
+          ListStoresResponse now = listing();
+          if (now.hasPlacementPlan()) {
+            record(now.getServersList(), new PlacementVoters(now).beforePromotion());
+          }
           placement.change(disk.seat, /* add= */ true);
         }
       });
+    }
+  }
+
+  private void offer(SimDisk disk, long invitation) {
+    if (disk.seat != disk.identity.placementId()) {
+      disk.seat = disk.identity.placementId();
+      disk.term = 0;
+      disk.log = null;
+      disk.abstains = false;
+    }
+    OfferRule.Decision decision = new OfferRule(listing())
+        .decide(PlacementOffer.newBuilder()
+            .setPlacementId(disk.seat)
+            .setInvitation(invitation)
+            .build());
+    if (decision.transfersLeadership()) {
+      cluster.handOver();
+    } else if (!decision.changes().isEmpty()) {
+      placement.change(decision.changes());
     }
   }
 
@@ -292,25 +369,52 @@ final class SimLeader {
         image().with(new ChangeStoreState(id, State.DRAINING, State.RETIRED)).image());
   }
 
-  /** Takes one step of each removal, and one of the region's repair. */
+  void beginDrain(long store) {
+    placement.commit(image()
+        .with(new ChangeStoreState(new StoreId(store), State.UP, State.DRAINING))
+        .image());
+  }
+
+  /** One round of {@code ServerService}, and one step of the region's repair. */
   void schedule() {
-    for (ServerMember server : image().servers().getServersList()) {
-      if (ServerMembers.isLeaving(server) && placement.leader().isPresent()) {
-        StoreId id = new StoreId(server.getStoreId());
-        placement.commit(
-            image().with(new ChangeStoreState(id, State.UP, State.DRAINING)).image());
-        if (!replicas.contains(id.value())) {
-          placement.commit(image()
-              .with(new ChangeStoreState(id, State.DRAINING, State.RETIRED))
-              .image());
-        }
-        removeSeat(server.getPlacementId());
+    countSilence();
+    image().servers().getServersList().stream()
+        .filter(ServerMembers::isLeaving)
+        .forEach(server -> beginDrain(server.getStoreId()));
+    PlacementVoters voters = new PlacementVoters(listing());
+    for (StoreDescriptor store : image().stores().values()) {
+      long id = store.id().value();
+      if (store.state() == State.DRAINING
+          && !replicas.contains(id)
+          && (cluster.hasOldRules() || !voters.handsOver(id))) {
+        placement.commit(image()
+            .with(new ChangeStoreState(store.id(), State.DRAINING, State.RETIRED))
+            .image());
+      }
+    }
+    for (long seat : voters.removals()) {
+      if (placement.leader().isPresent()) {
+        removeSeat(seat);
       }
     }
     if (placement.leader().isPresent()) {
-      record(new ServerChangeRule(listing()).withFinishedRemovals());
+      ListStoresResponse now = listing();
+      record(
+          new ServerChangeRule(now).withFinishedRemovals(),
+          new PlacementVoters(now)
+              .nextPlan(image().servers().getVersion() + 1, /* overdue= */ false));
       repair();
     }
+  }
+
+  private void countSilence() {
+    long process = placement.leader().orElseThrow().process;
+    if (process != leadingProcess) {
+      leadingProcess = process;
+      silence.clear();
+    }
+    image().stores().keySet().forEach(store -> silence.merge(store.value(), 1, Integer::sum));
+    connected().forEach(server -> silence.remove(server.disk.store));
   }
 
   private void repair() {
@@ -319,7 +423,7 @@ final class SimLeader {
     }
     Predicate<Long> inService =
         store -> Optional.ofNullable(image().stores().get(new StoreId(store)))
-            .filter(known -> known.state() == State.UP)
+            .filter(known -> known.state() == State.UP && liveness(store) != StoreState.DOWN)
             .isPresent();
     Optional<Long> target = connected().stream()
         .map(server -> server.disk.store)

@@ -6,6 +6,7 @@ import io.quorate.proto.LogPosition;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
 import io.quorate.proto.ServerTable;
+import io.quorate.raft.MembershipChange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,12 @@ final class SimPlacement {
   private final SimCluster cluster;
   private final Map<Ballot, Long> votes = new HashMap<>();
   private final Map<Long, String> addresses = new HashMap<>();
+
+  /** Those of invited servers. A learner has no log in this model. */
+  private final Set<Long> learners = new TreeSet<>();
+
   private @Nullable SimServer leader;
+  private final Set<Long> voted = new TreeSet<>();
   private long acknowledged;
   private @Nullable State lastCommitted;
 
@@ -192,6 +198,7 @@ final class SimPlacement {
   /** Adds or removes a voter, if the new group has a majority. */
   void change(long seat, boolean add) {
     Set<Long> voters = new TreeSet<>(state().voters());
+    learners.remove(seat);
     if (add) {
       voters.add(seat);
     } else {
@@ -208,12 +215,38 @@ final class SimPlacement {
     }
   }
 
+  /** Applies the changes for an invited PD. A joint change also reaches the voter that leaves. */
+  void change(List<MembershipChange> changes) {
+    long seat = changes.get(0).replica().store();
+    if (changes.get(0).kind() == MembershipChange.Kind.ADD_LEARNER) {
+      learners.add(seat);
+    } else if (changes.get(0).kind() == MembershipChange.Kind.REMOVE) {
+      learners.remove(seat);
+    } else if (changes.size() == 1) {
+      change(seat, /* add= */ true);
+    } else {
+      long displaced = changes.get(1).replica().store();
+      List<SimServer> followers = followers(leader().orElseThrow());
+      Set<Long> voters = new TreeSet<>(state().voters());
+      voters.remove(displaced);
+      voters.add(seat);
+      commit(state().revision(), voters, state().image());
+      followers.forEach(follower -> {
+        follower.disk.log = lastCommitted;
+        follower.disk.term = Objects.requireNonNull(lastCommitted).term;
+      });
+      cluster.reached("joint change");
+    }
+  }
+
   /** Forgets what was acknowledged and voted, since the operator has discarded it. */
   void onLoss() {
     acknowledged = 0;
     lastCommitted = null;
     votes.clear();
+    voted.clear();
     addresses.clear();
+    learners.clear();
   }
 
   /** Returns what the running PD member of a server knows. */
@@ -246,6 +279,7 @@ final class SimPlacement {
         leading.disk.term, stateOf(leading).index + 1, revision, voters, image, stateOf(leading));
     cluster.check(lastCommitted == null || next.continues(lastCommitted), Finding.ENTRY_REPLACED);
     lastCommitted = next;
+    voted.addAll(voters);
     for (SimServer member : reachedBy(leading)) {
       if (voters.contains(member.seat())
           && !member.disk.abstains
@@ -255,6 +289,12 @@ final class SimPlacement {
         cluster.changed(member.disk);
       }
     }
+  }
+
+  private Role outside(long seat) {
+    return learners.contains(seat)
+        ? Role.LEARNER
+        : voted.contains(seat) ? Role.REMOVED : Role.WAITING;
   }
 
   /** Returns the group as its leader lists it. */
@@ -268,7 +308,9 @@ final class SimPlacement {
         up.add(member.seat());
       }
     }
-    return Stream.concat(voters.stream(), up.stream())
+    learners.removeAll(voters);
+    return Stream.of(voters, learners, up)
+        .flatMap(Set::stream)
         .distinct()
         .map(seat -> MemberStatus.newBuilder()
             .setMemberId(seat)
@@ -276,7 +318,7 @@ final class SimPlacement {
             .setRole(
                 seat == leading.seat()
                     ? Role.LEADER
-                    : voters.contains(seat) ? Role.VOTER : Role.WAITING)
+                    : voters.contains(seat) ? Role.VOTER : outside(seat))
             .setUp(up.contains(seat))
             .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX)
             .build())

@@ -59,8 +59,12 @@ final class SimStarts {
       cluster.history().add(server + " stores the plan");
       cluster.onRestored(server.disk, restore.plan());
     } else if (step instanceof Step.Start) {
-      server.disk.identity =
-          server.disk.identity.withMembers(server.disk.identity.group(server.address()));
+      ServerIdentity own = server.start.locatedIdentity();
+      // A crash may have left an invited PD without data.
+      server.disk.identity = own.placement() == Placement.INVITED
+          ? new StartRule(server.line.settings(), server.attributes, cluster.nextNumber(), "")
+              .resume(own, /* lacksPlacementData= */ server.disk.seat != own.placementId())
+          : own;
       start(server);
     }
   }

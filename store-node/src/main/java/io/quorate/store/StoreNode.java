@@ -368,6 +368,7 @@ public final class StoreNode implements AutoCloseable {
             .andThen(dispatch::addTo)
             .andThen(tenants::addTo)
             .andThen(readiness::addTo)
+            .andThen(process.owner()::addTo)
             .andThen(clientPorts::addTo)
             .andThen(counters::addTo)
             .andThen(namespaces::addTo),
@@ -392,6 +393,9 @@ public final class StoreNode implements AutoCloseable {
     engine.history().target(response.getFloor());
     namespaces.onHeartbeat(response);
     readiness.onHeartbeat(response);
+    if (response.getHealth().getPlacementChanges()) {
+      process.owner().onPlacementChange();
+    }
     if (counters.onHeartbeat(response)) {
       heartbeats.wake();
     }

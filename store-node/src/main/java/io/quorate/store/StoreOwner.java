@@ -4,6 +4,7 @@ import io.quorate.api.Internal;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMember;
+import io.quorate.proto.StoreStats;
 import io.quorate.raft.transport.PeerAddresses;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,12 @@ public interface StoreOwner {
    * Returns the members of etcd's API as PD has last reported them; empty if they are not known.
    */
   List<ServerMember> knownMembers();
+
+  /** Adds what the server knows of itself to a heartbeat of its store. */
+  default void addTo(StoreStats.Builder stats) {}
+
+  /** Called with each heartbeat response while the server is to start or stop its PD. */
+  default void onPlacementChange() {}
 
   /** See {@link PeerAddresses#restoreEpoch}. */
   default OptionalLong restoreEpoch() {

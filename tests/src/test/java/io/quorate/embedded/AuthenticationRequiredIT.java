@@ -120,8 +120,9 @@ class AuthenticationRequiredIT {
         channel.shutdownNow();
       }
     }
-    // Only `quorate server run` serves it, to form a cluster. ServersIT tests who may call it.
-    assertThat(unserved).containsExactly("quorate.ServerDiscovery/Describe");
+    // Only `quorate server run` serves these, to form a cluster. ServersIT tests its port.
+    assertThat(unserved)
+        .containsExactly("quorate.ServerDiscovery/CallBack", "quorate.ServerDiscovery/Describe");
   }
 
   private static boolean isRefusal(Status status) {

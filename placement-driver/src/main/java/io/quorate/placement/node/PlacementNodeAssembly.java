@@ -155,7 +155,7 @@ final class PlacementNodeAssembly {
         host.transportService(),
         placementService(group, recovery, levels, health, disks, join),
         members,
-        serverService(group, members, health, scheduling),
+        serverService(group, members, health, schedules, scheduling),
         recoveryService(group, recovery, levels),
         new AdminService(group, schedules, recovery::explainElection),
         new LoadService(group, loads),
@@ -213,9 +213,15 @@ final class PlacementNodeAssembly {
   }
 
   private ServerService serverService(
-      PlacementGroup group, MemberService members, HealthHost health, ScheduleLoop scheduling) {
+      PlacementGroup group,
+      MemberService members,
+      HealthHost health,
+      ScheduleHost schedules,
+      ScheduleLoop scheduling) {
     ServerService servers = new ServerService(group, members, health, scheduling::wake);
     open.push(servers);
+    servers.passOn(InheritedSettings.of(config, parts));
+    schedules.retireOnly(servers::mayRetire);
     return servers;
   }
 

@@ -96,11 +96,18 @@ public record RegionInfo(
    */
   public static RegionInfo of(
       RegionHeartbeat heartbeat, @Nullable RegionInfo before, long nowNanos) {
+    RegionDescriptor region = Wire.region(heartbeat.getRegion());
+    // The estimate of a new leader lacks long values, so the last size of the range is better.
+    long known = heartbeat.getUncounted()
+            && before != null
+            && before.descriptor.range().equals(region.range())
+        ? before.approximateBytes
+        : 0;
     return new RegionInfo(
-        Wire.region(heartbeat.getRegion()),
+        region,
         heartbeat.hasLeader() ? Optional.of(Wire.peer(heartbeat.getLeader())) : Optional.empty(),
         heartbeat.getTerm(),
-        heartbeat.getApproximateBytes(),
+        Math.max(known, heartbeat.getApproximateBytes()),
         heartbeat.getUncounted() && before != null
             ? before.approximateKeys()
             : heartbeat.getApproximateKeys(),

@@ -283,6 +283,12 @@ public final class BalanceRegions implements Scheduler {
     if (source < 0 || plan.leader(region) < 0 || !plan.isWhole(region, config)) {
       return "its replicas must be repaired first";
     }
+    if (region.uncounted()
+        && SchedulingPlan.isSmall(region)
+        && !StoreFilterReason.isLowOnSpace(plan.store(source), config)) {
+      // An estimate from the table files lacks the long values.
+      return "its size is not counted yet";
+    }
     if (plan.isBesideMerge(region)) {
       return "its neighbour may be moving to its stores for a merge";
     }

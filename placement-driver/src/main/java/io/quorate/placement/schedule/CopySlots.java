@@ -30,7 +30,10 @@ public record CopySlots(int send, int receive, int sendRepair, int receiveRepair
   /** Returns the slots that a copy of the region takes on its sender. */
   static int neededBy(RegionInfo region) {
     long bytes = region.approximateBytes();
-    return bytes < MIN_BYTES ? 0 : (int) Math.min(PER_STORE, 1 + (bytes - 1) / BYTES_PER_SLOT);
+    if (bytes < MIN_BYTES) {
+      return region.uncounted() ? 1 : 0;
+    }
+    return (int) Math.min(PER_STORE, 1 + (bytes - 1) / BYTES_PER_SLOT);
   }
 
   boolean maySend(Operator.Kind kind) {

@@ -49,7 +49,11 @@ final class SchedulingPlan {
   }
 
   static double cost(RegionInfo region) {
-    return region.approximateBytes() < SMALL_BYTES ? SMALL_COST : 1;
+    return isSmall(region) ? SMALL_COST : 1;
+  }
+
+  static boolean isSmall(RegionInfo region) {
+    return region.approximateBytes() < SMALL_BYTES;
   }
 
   ClusterView view() {

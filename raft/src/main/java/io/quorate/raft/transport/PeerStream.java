@@ -56,6 +56,10 @@ final class PeerStream {
   private volatile boolean sendsHeartbeats;
   private volatile long connectedAtNanos;
 
+  // How the last connection ended.
+  private volatile boolean wasOpen;
+  private volatile boolean wasRefused;
+
   PeerStream(
       long store,
       StoreIdentity self,
@@ -279,7 +283,15 @@ final class PeerStream {
         lock.unlock();
       }
       channel.shutdownNow();
-      if (!stopping && (open || failures <= 2)) {
+      // Warn once if the reconnection fails, too, and once if the cluster key is refused.
+      boolean refused = reason.startsWith(Status.Code.UNAUTHENTICATED.name());
+      boolean warns = !open && (wasOpen || (refused && !wasRefused));
+      wasOpen = open;
+      wasRefused = refused;
+      if (!stopping && warns) {
+        LOG.warn(
+            "{} is unreachable: {} address={} cause={}", addresses.kind(), ends(), address, reason);
+      } else if (!stopping && (open || failures <= 2)) {
         LOG.info(
             "connection to {} failed: {} address={} cause={}",
             addresses.kind(),

@@ -49,6 +49,15 @@ public final class HealthMeters {
         .description("further failures of any processes that the cluster survives")
         .register(registry);
     Gauge.builder(
+            "quorate.cluster.failures.lacking",
+            () -> readiness
+                .failuresLacking()
+                .filter(count -> connected.getAsBoolean())
+                .map(Integer::doubleValue)
+                .orElse(Double.NaN))
+        .description("how many failures fewer the cluster survives than it is meant to")
+        .register(registry);
+    Gauge.builder(
             "etcd.server.has.leader",
             () -> connected.getAsBoolean()
                     && engine.regions().stream()

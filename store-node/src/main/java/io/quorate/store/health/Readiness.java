@@ -115,6 +115,13 @@ public final class Readiness {
         .map(StoreHealthReport::getFailuresSurvived);
   }
 
+  /** Returns how many failures fewer the cluster survives than it is meant to. */
+  Optional<Integer> failuresLacking() {
+    return Optional.of(report)
+        .filter(StoreHealthReport::hasFailuresSurvived)
+        .map(StoreHealthReport::getFailuresLacking);
+  }
+
   /** Returns the size and the quota of the namespace {@code default}; empty if it has no quota. */
   public Optional<NamespaceStatus> quota() {
     return Optional.of(report).filter(StoreHealthReport::hasQuota).map(StoreHealthReport::getQuota);

@@ -21,6 +21,7 @@ import io.quorate.placement.schedule.DiskHistory;
 import io.quorate.placement.schedule.DroppedRegionChecker;
 import io.quorate.placement.schedule.MergeChecker;
 import io.quorate.placement.schedule.MoveBacklog;
+import io.quorate.placement.schedule.NewStores;
 import io.quorate.placement.schedule.Operator;
 import io.quorate.placement.schedule.OperatorController;
 import io.quorate.placement.schedule.Planner;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +75,7 @@ public final class ScheduleHost implements PlacementCommandSource {
   private final PlacementMetrics metrics;
   private final AtomicBoolean requestingIds = new AtomicBoolean();
   private final AtomicBoolean retiring = new AtomicBoolean();
+  private volatile Predicate<StoreId> mayRetire = store -> true;
 
   @GuardedBy("this")
   private long term;
@@ -84,6 +87,7 @@ public final class ScheduleHost implements PlacementCommandSource {
   private DiskHistory disks = new DiskHistory();
 
   private volatile BalanceHysteresis hysteresis = new BalanceHysteresis();
+  private volatile NewStores newStores = new NewStores();
 
   private final ReplicaIds ids = new ReplicaIds();
 
@@ -123,6 +127,7 @@ public final class ScheduleHost implements PlacementCommandSource {
     operatorController = new OperatorController(scheduleConfig);
     disks = new DiskHistory();
     hysteresis = new BalanceHysteresis();
+    newStores = new NewStores();
     ids.forget();
     round = 0;
     planning = false;
@@ -283,7 +288,8 @@ public final class ScheduleHost implements PlacementCommandSource {
       number = round;
     }
     return Optional.of(history
-        .forecast(ClusterView.of(stores, cluster.regions(), busy, now, number))
+        .forecast(newStores.lift(
+            ClusterView.of(stores, cluster.regions(), busy, now, number), scheduleConfig))
         .withDamaged(cluster.damaged())
         .withSplitThresholds(splits)
         .withZones(
@@ -446,11 +452,17 @@ public final class ScheduleHost implements PlacementCommandSource {
         });
   }
 
+  /** Sets a further condition for the retirement of a drained store. */
+  public void retireOnly(Predicate<StoreId> condition) {
+    mayRetire = condition;
+  }
+
   /** Retires drained stores that have no replicas left. */
   private void retire(ClusterView view) {
     for (StoreView store : view.stores()) {
       if (Retirement.isDue(store, view, registry().isSilent(store.id()))
           && !hasReplica(store.id())
+          && mayRetire.test(store.id())
           && retiring.compareAndSet(false, true)) {
         group.propose(
             new ChangeStoreState(

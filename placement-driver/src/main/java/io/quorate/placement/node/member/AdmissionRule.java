@@ -202,7 +202,7 @@ public record AdmissionRule(List<ServerMember> records) {
     } else if (expected.isPresent()) {
       return added
               || claim.getEntry() == Entry.JOIN
-              || expected.get().getName().equals(claim.getName())
+              || ServerMembers.hasNameOf(expected.get(), claim)
           ? Optional.empty()
           : Optional.of(Refusal.ADDRESS_TAKEN);
     } else if (wasRemoved(claim)) {
@@ -235,7 +235,7 @@ public record AdmissionRule(List<ServerMember> records) {
         .anyMatch(old -> old.getRole() == Role.LEAVING
             || claim.getEntry() == Entry.LISTED
             || claim.getEntry() == Entry.LISTED_EXISTING
-            || (old.getName().equals(claim.getName())
+            || (ServerMembers.hasNameOf(old, claim)
                 && (claim.getEntry() == Entry.UNLISTED || old.getEntry() == Entry.JOIN)));
   }
 

@@ -2,10 +2,13 @@ package io.quorate.placement.node.member;
 
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthTracker;
+import io.quorate.health.PlacementVoters;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceSizes;
+import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.schedule.ScheduleConfig;
@@ -13,6 +16,7 @@ import io.quorate.placement.schedule.Setting;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.Replication;
+import io.quorate.proto.ServerTable;
 import io.quorate.proto.StoreHealthReport;
 import java.time.Duration;
 import java.util.List;
@@ -108,6 +112,11 @@ public final class HealthHost {
     }
   }
 
+  /** Reports a change that a store should learn at once. Never blocks. */
+  void publishSoon() {
+    refresh.run();
+  }
+
   /** @param wake runs {@link #publish} soon */
   void refreshWith(Runnable wake) {
     refresh = wake;
@@ -160,12 +169,24 @@ public final class HealthHost {
         .addAllLocationLabels(labels)
         .addAllIsolationLabels(labels.subList(0, levels))
         .setBootstrapStores(group.image().isBootstrapped() ? 0 : config.bootstrapStores()));
-    cluster.addAllServers(group.image().servers().getServersList());
+    ClusterImage image = group.image();
+    cluster.addAllServers(image.servers().getServersList());
     if (!group.image().epoch().isFirst()) {
       cluster.setEpoch(group.image().epoch().identity());
     }
     if (withPlacement) {
-      cluster.addAllPlacementMembers(members.get());
+      addPlacement(cluster, image, members.get());
+    }
+  }
+
+  /** Adds the PD group and its plan. The next change of the servers records a first plan. */
+  static void addPlacement(
+      ListStoresResponse.Builder cluster, ClusterImage image, List<MemberStatus> members) {
+    cluster.addAllPlacementMembers(members);
+    ServerTable table = image.servers();
+    if (image.featureLevel() >= Protocol.INVITED_PLACEMENT && table.getServersCount() > 0) {
+      cluster.setPlacementPlan(
+          table.hasPlacement() ? table.getPlacement() : PlacementVoters.firstPlan(members));
     }
   }
 }

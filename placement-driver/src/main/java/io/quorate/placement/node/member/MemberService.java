@@ -2,10 +2,13 @@ package io.quorate.placement.node.member;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.concurrent.Futures;
+import io.quorate.health.PlacementVoters;
 import io.quorate.model.Diverged;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.RegisterStore;
+import io.quorate.placement.cluster.UpdateServers;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.MemberChangeRule.Step;
@@ -17,12 +20,15 @@ import io.quorate.proto.DivergenceResponse;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.ListMembersRequest;
 import io.quorate.proto.ListMembersResponse;
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberAdminGrpc;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.PlacementPlan;
 import io.quorate.proto.ServerMember;
+import io.quorate.proto.ServerTable;
 import io.quorate.raft.Membership;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReplicaId;
@@ -85,9 +91,49 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
   public void changeMember(ChangeMemberRequest request, StreamObserver<ChangeMemberResponse> out) {
     asLeader(request.getEnvelope(), out, MemberService::refused, () -> {
       long id = request.getMemberId();
-      return CompletableFuture.completedFuture(
-          start(request.getRemove() ? rule().remove(id) : rule().add(id, roleOfServer(id)), id));
+      Step step = request.getRemove() ? rule().remove(id) : rule().add(id, roleOfServer(id));
+      return resizedBefore(step, id)
+          .map(this::resize)
+          .orElseGet(() -> CompletableFuture.completedFuture(start(step, id)));
     });
+  }
+
+  /**
+   * Returns the table with the size that an operator's step gives the group, unless it is recorded.
+   * Otherwise the leader would replace a PD that was removed on purpose.
+   */
+  private Optional<ServerTable> resizedBefore(Step step, long id) {
+    ClusterImage image = group.image();
+    ListStoresResponse.Builder cluster =
+        ListStoresResponse.newBuilder().addAllServers(image.servers().getServersList());
+    HealthHost.addPlacement(cluster, image, members());
+    PlacementVoters voters = new PlacementVoters(cluster.build());
+    PlacementPlan plan = cluster.getPlacementPlan();
+    if (step.equals(new Step.Change(MembershipChange.Kind.PROMOTE))) {
+      plan = voters.beforePromotion();
+    } else if (step.equals(new Step.Change(MembershipChange.Kind.REMOVE))
+        || step instanceof Step.TransferLeadership) {
+      plan = voters.beforeRemoval(id);
+    }
+    return cluster.hasPlacementPlan() && !plan.equals(cluster.getPlacementPlan())
+        ? Optional.of(image.servers().toBuilder()
+            .setVersion(image.servers().getVersion() + 1)
+            .setPlacement(plan)
+            .build())
+        : Optional.empty();
+  }
+
+  /** If the record is refused, the next request repeats it. */
+  private CompletableFuture<ChangeMemberResponse> resize(ServerTable table) {
+    ChangeMemberResponse progress = ChangeMemberResponse.newBuilder()
+        .setProgress("the size of the PD group becomes " + table.getPlacement().getSize())
+        .build();
+    CompletableFuture<ChangeMemberResponse> response = new CompletableFuture<>();
+    group.propose(
+        new UpdateServers(table),
+        error -> response.complete(progress),
+        result -> response.complete(progress));
+    return response;
   }
 
   @Override
@@ -130,6 +176,15 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
   /** Starts the next step of removing a member, if it is safe. */
   void remove(long id) {
     start(rule().remove(id), id);
+  }
+
+  /** Starts the next step for the PD of an invited server. */
+  void start(OfferRule.Decision decision) {
+    if (decision.transfersLeadership()) {
+      transferLeadership();
+    } else if (!decision.changes().isEmpty()) {
+      change(decision.changes());
+    }
   }
 
   private MemberChangeRule rule() {
@@ -177,7 +232,7 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
     } else if (step instanceof Step.Wait wait) {
       response.setProgress(wait.reason());
     } else if (step instanceof Step.Change change) {
-      change(new MembershipChange(change.kind(), new ReplicaId(id, id)));
+      change(List.of(new MembershipChange(change.kind(), new ReplicaId(id, id))));
       response.setProgress("PD member " + id
           + (change.kind() == MembershipChange.Kind.REMOVE
               ? " is being removed"
@@ -194,8 +249,8 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
   /**
    * A failed step, such as one that meets the step in progress, is repeated by the next request.
    */
-  private void change(MembershipChange change) {
-    Futures.onComplete(group.log().change(change), (membership, failure) -> {
+  private void change(List<MembershipChange> change) {
+    Futures.onComplete(group.log().changeJointly(change), (membership, failure) -> {
       if (failure == null) {
         LOG.info("PD group changed: change={} members={}", change, membership);
       } else {

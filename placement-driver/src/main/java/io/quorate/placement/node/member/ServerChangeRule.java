@@ -2,7 +2,9 @@ package io.quorate.placement.node.member;
 
 import io.quorate.api.Internal;
 import io.quorate.health.ClusterHealth;
+import io.quorate.health.PlacementVoters;
 import io.quorate.model.HostPort;
+import io.quorate.model.Protocol;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ChangeServerResponse.Refusal;
@@ -10,6 +12,7 @@ import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerMember.Role;
+import io.quorate.proto.StoreDescriptor;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
 import java.util.ArrayList;
@@ -114,7 +117,16 @@ public record ServerChangeRule(ListStoresResponse cluster) {
               && other.getStoreId() != 0)) {
         return refuse(Refusal.NOT_ENOUGH_STARTED, "it is the only voter");
       }
-      String unsafe = health.get().majorities().removalRefusal(member);
+      // The only voter of the PD group stays until its successor votes.
+      boolean replaceable = cluster.getPlacementMembersList().stream()
+                  .filter(ServerMembers::isVoter)
+                  .count()
+              == 1
+          && new PlacementVoters(cluster).hasSuccessor();
+      String unsafe = health
+          .get()
+          .majorities()
+          .removalRefusal(replaceable ? member.toBuilder().clearPlacementId().build() : member);
       ServerMember leaving = member.toBuilder().setRole(Role.LEAVING).build();
       return unsafe.isEmpty() ? pending(leaving, with(leaving)) : refuse(Refusal.UNHEALTHY, unsafe);
     });
@@ -236,14 +248,36 @@ public record ServerChangeRule(ListStoresResponse cluster) {
         next.add(server.toBuilder().setRole(Role.REMOVED).build());
       } else if (AdmissionRule.isActive(server)) {
         storeOf(server)
-            .ifPresent(
-                store -> next.set(next.indexOf(server), ServerMembers.withStore(server, store)));
+            .map(store -> withoutLostVote(ServerMembers.withStore(server, store), store))
+            .ifPresent(marked -> next.set(next.indexOf(server), marked));
       }
     }
     List<ServerMember> removed =
         next.stream().filter(server -> server.getRole() == Role.REMOVED).toList();
     next.removeAll(removed.subList(0, Math.max(0, removed.size() - REMOVED_KEPT)));
     return next;
+  }
+
+  /** A lost or drained server may never report that it has stopped its PD. */
+  private ServerMember withoutLostVote(ServerMember server, StoreDescriptor store) {
+    return (server.getStoreRetired() || store.getState() == StoreState.DOWN)
+            && placementOf(server).isEmpty()
+        ? server.toBuilder().clearPlacementId().clearPlacementIncarnation().build()
+        : server;
+  }
+
+  /** Returns why the PD group cannot have this size; empty if it can. */
+  String resizeRefusal(int size) {
+    int staying = new PlacementVoters(cluster).staying();
+    if (!cluster.hasPlacementPlan()) {
+      return "only a cluster of servers with feature level " + Protocol.INVITED_PLACEMENT
+          + " keeps the size of its PD group: upgrade all processes, or use 'quorate pd add'";
+    } else if (size < 1 || size > MemberChangeRule.MAX_VOTERS || size % 2 == 0) {
+      return "the size of the PD group must be 1, 3, 5 or 7, not " + size;
+    }
+    return size < staying
+        ? staying + " placement drivers vote: shrink the group with 'quorate pd remove'"
+        : "";
   }
 
   /** Returns the server's PD member, if it is in the group. */
@@ -253,7 +287,7 @@ public record ServerChangeRule(ListStoresResponse cluster) {
         .findFirst();
   }
 
-  private Optional<io.quorate.proto.StoreDescriptor> storeOf(ServerMember server) {
+  private Optional<StoreDescriptor> storeOf(ServerMember server) {
     return cluster.getStoresList().stream()
         .map(StoreStatus::getStore)
         .filter(store -> store.getStoreId() == server.getStoreId())
@@ -352,6 +386,10 @@ public record ServerChangeRule(ListStoresResponse cluster) {
     return refuse(
         Refusal.UNSUPPORTED,
         "members are stores; start a store with --pd to add one, use 'quorate store drain' to remove one");
+  }
+
+  Decision accept() {
+    return new Decision(ChangeServerResponse.newBuilder().setDone(true).build(), recorded());
   }
 
   Decision refuse(Refusal refusal, String reason) {

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.health.ClusterHealth;
+import io.quorate.health.PlacementVoters;
 import io.quorate.model.Protocol;
 import io.quorate.model.ServerMembers;
 import io.quorate.model.StoreDescriptor;
@@ -19,6 +20,8 @@ import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ChangeServerResponse.Refusal;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.PlacementPlan;
+import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerAdminGrpc;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerTable;
@@ -27,15 +30,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the servers of the cluster on PD's leader, and completes their removals. All state is in
- * the log, so any later leader continues a removal. Thread-safe; never blocks.
+ * Changes the servers of the cluster on PD's leader, completes their removals, and keeps the size
+ * of the PD group. All state is in the log, so any later leader continues a change. Thread-safe;
+ * never blocks.
  */
 public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     implements AutoCloseable {
@@ -43,12 +49,24 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
   private static final Duration REMOVAL_PERIOD = Duration.ofMillis(100);
 
+  /** An invited server that does not vote after this time must not keep the others waiting. */
+  private static final Duration INVITATION_TIMEOUT = Duration.ofMinutes(2);
+
   private final PlacementGroup group;
   private final MemberService members;
   private final HealthHost health;
   private final TaskScheduler thread;
 
-  /** Starts the thread that evaluates the health and continues removals. */
+  private volatile PlacementSettings settings = PlacementSettings.getDefaultInstance();
+
+  /** The draining stores whose servers had no vote to hand over in the last round. */
+  private volatile Set<Long> retirable = Set.of();
+
+  // Confined to the thread.
+  private long seenInvitation;
+  private long seenInvitationNanos;
+
+  /** Starts the thread that evaluates the health and continues the changes. */
   public ServerService(
       PlacementGroup group, MemberService members, HealthHost health, Runnable schedule) {
     this.group = group;
@@ -58,8 +76,21 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     thread.task("health check", health::check).every(HealthHost.PERIOD);
     health.refreshWith(thread.task("early health check", health::publish)::wake);
     thread
-        .task("removal of servers", () -> continueRemovals(schedule))
+        .task("change of servers", () -> continueChanges(schedule))
         .every(() -> leaving().isEmpty() ? IDLE_PERIOD : REMOVAL_PERIOD);
+  }
+
+  /** Sets the settings that invited servers receive. Must precede the first request. */
+  public void passOn(PlacementSettings own) {
+    settings = own;
+  }
+
+  /**
+   * Returns whether a drained store may be retired. An operator switches its machine off then, so
+   * its server must have handed over its PD if it can.
+   */
+  public boolean mayRetire(StoreId store) {
+    return group.image().servers().getServersCount() == 0 || retirable.contains(store.value());
   }
 
   @Override
@@ -79,6 +110,12 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
       long version = group.image().servers().getVersion();
       ServerChangeRule rule = new ServerChangeRule(health.listing().orElseThrow());
       Decision decision = decide(request, rule);
+      PlacementPlan plan = request.hasResize() && decision.response().getDone()
+          ? rule.cluster().getPlacementPlan().toBuilder()
+              .setSize(request.getResize())
+              .setSizeChosen(true)
+              .build()
+          : rule.cluster().getPlacementPlan();
       ChangeServerResponse result = request.hasRegister() || request.hasRefresh()
           ? withTable(decision, version, rule)
           : decision.response();
@@ -95,6 +132,7 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
           version,
           rule,
           decision.servers(),
+          plan,
           error -> response.complete(failed(error)),
           () -> response.complete(result));
     } catch (NoSuchElementException deposed) {
@@ -107,11 +145,19 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     boolean changed = !decision.servers().equals(rule.cluster().getServersList());
     ChangeServerResponse.Builder response = decision.response().toBuilder();
     health.restoreEpoch().ifPresent(response::setRestoreEpoch);
+    PlacementPlan plan = rule.cluster().getPlacementPlan();
+    if (plan.getInvitedStore() != 0
+        && plan.getInvitedStore() == response.getMember().getStoreId()) {
+      response.setSettings(settings);
+    }
     return response
-        .setTable(ServerTable.newBuilder()
-            .setVersion(changed ? version + 1 : version)
-            .addAllServers(decision.servers()))
+        .setTable(table(changed ? version + 1 : version, decision.servers(), plan))
         .build();
+  }
+
+  private static ServerTable table(long version, List<ServerMember> servers, PlacementPlan plan) {
+    ServerTable.Builder table = ServerTable.newBuilder().setVersion(version).addAllServers(servers);
+    return (plan.getSize() == 0 ? table : table.setPlacement(plan)).build();
   }
 
   private Decision decide(ChangeServerRequest request, ServerChangeRule rule) {
@@ -131,6 +177,14 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
       case MOVE_LEADER -> rule.moveLeader(request.getMoveLeader());
       case REGISTER -> rule.register(request.getRegister(), /* started= */ true);
       case REFRESH -> rule.refresh(request.getRefresh(), health.restoreEpoch());
+      case OFFER -> {
+        members.start(new OfferRule(rule.cluster()).decide(request.getOffer()));
+        yield rule.accept();
+      }
+      case RESIZE -> {
+        String refusal = rule.resizeRefusal(request.getResize());
+        yield refusal.isEmpty() ? rule.accept() : rule.refuse(Refusal.UNSUPPORTED, refusal);
+      }
       case CHANGE_NOT_SET ->
         rule.refuse(Refusal.UNSUPPORTED, "the change is unknown: upgrade PD first");
     };
@@ -140,16 +194,17 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
       long version,
       ServerChangeRule rule,
       List<ServerMember> next,
+      PlacementPlan plan,
       Consumer<PlacementError> refuse,
       Runnable done) {
     List<ServerMember> before = rule.cluster().getServersList();
-    if (next.equals(before)) {
+    boolean samePlan = plan.equals(rule.cluster().getPlacementPlan());
+    if (next.equals(before) && samePlan) {
       done.run();
       return;
     }
     group.propose(
-        new UpdateServers(
-            ServerTable.newBuilder().setVersion(version + 1).addAllServers(next).build()),
+        new UpdateServers(table(version + 1, next, plan)),
         error -> refuse.accept(
             error.getCode() == PlacementError.Code.STALE
                 ? error.toBuilder().setCode(PlacementError.Code.BUSY).build()
@@ -160,6 +215,13 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
           next.stream()
               .filter(server -> !logged.contains(withoutGeneration(server)))
               .forEach(ServerService::log);
+          if (!samePlan) {
+            LOG.info(
+                "plan of the PD group changed: size={} invited_store={}",
+                plan.getSize(),
+                plan.getInvitedStore());
+            health.publishSoon();
+          }
           done.run();
         });
   }
@@ -189,30 +251,42 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
         .toList();
   }
 
-  private boolean hasUnmarkedDrain() {
-    ClusterImage image = group.image();
-    return image.servers().getServersList().stream()
-        .filter(server -> AdmissionRule.isActive(server) && !server.getStoreRetired())
-        .map(server -> image.stores().get(new StoreId(server.getStoreId())))
-        .anyMatch(store -> store != null && store.state() == State.RETIRED);
-  }
-
   /** A step that fails is repeated by the next round. */
-  private void continueRemovals(Runnable schedule) {
-    long version = group.image().servers().getVersion();
-    List<ServerMember> leaving = leaving();
+  private void continueChanges(Runnable schedule) {
+    ClusterImage image = group.image();
+    long version = image.servers().getVersion();
     Optional<ListStoresResponse> cluster =
-        leaving.isEmpty() && !hasUnmarkedDrain() ? Optional.empty() : health.listing();
+        image.servers().getServersCount() == 0 ? Optional.empty() : health.listing();
     if (cluster.isEmpty() || !group.log().leadership().leading()) {
+      retirable = Set.of();
+      seenInvitation = 0;
       return;
     }
     ServerChangeRule rule = new ServerChangeRule(cluster.get());
-    for (ServerMember server : leaving) {
-      drain(new StoreId(server.getStoreId()));
-      rule.placementOf(server).ifPresent(pd -> members.remove(pd.getMemberId()));
+    PlacementVoters voters = new PlacementVoters(cluster.get());
+    List<ServerMember> leaving = leaving();
+    leaving.forEach(server -> drain(new StoreId(server.getStoreId())));
+    voters.removals().forEach(members::remove);
+    Set<Long> before = retirable;
+    retirable = image.stores().values().stream()
+        .filter(store -> store.state() == State.DRAINING)
+        .map(store -> store.id().value())
+        .filter(store -> !cluster.get().hasPlacementPlan() || !voters.handsOver(store))
+        .collect(Collectors.toSet());
+    if (!leaving.isEmpty() || !retirable.equals(before)) {
+      schedule.run();
     }
-    schedule.run();
-    record(version, rule, rule.withFinishedRemovals(), error -> {}, () -> {});
+    PlacementPlan plan = voters.nextPlan(version + 1, isOverdue(cluster.get().getPlacementPlan()));
+    record(version, rule, rule.withFinishedRemovals(), plan, error -> {}, () -> {});
+  }
+
+  private boolean isOverdue(PlacementPlan plan) {
+    if (plan.getInvitation() != seenInvitation) {
+      seenInvitation = plan.getInvitation();
+      seenInvitationNanos = System.nanoTime();
+    }
+    return seenInvitation != 0
+        && System.nanoTime() - seenInvitationNanos > INVITATION_TIMEOUT.toNanos();
   }
 
   private void drain(StoreId id) {

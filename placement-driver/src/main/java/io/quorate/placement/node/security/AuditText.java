@@ -86,7 +86,10 @@ final class AuditText {
     } else if (request instanceof ChangeServerRequest change) {
       // Servers register and refresh their own records. A user cannot hide a change that way.
       return principal.kind() == Principal.Kind.USER
-          || !(change.getRepeated() || change.hasRegister() || change.hasRefresh());
+          || !(change.getRepeated()
+              || change.hasRegister()
+              || change.hasRefresh()
+              || change.hasOffer());
     }
     return !(request instanceof RebuildRequest rebuild) || rebuild.getFinish();
   }

@@ -28,10 +28,14 @@ import io.quorate.proto.MemberAdminGrpc;
 import io.quorate.proto.NamespaceAdminGrpc;
 import io.quorate.proto.PlacementServiceGrpc;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the caller's permissions for each request to PD. Selects its namespace. Methods that are
@@ -94,6 +98,10 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
 
   private static final Context.Key<SocketAddress> ADDRESS = Context.key("quorate-caller-address");
 
+  private static final Logger LOG = LoggerFactory.getLogger(PlacementAuthInterceptor.class);
+  private static final Duration WARNING_PERIOD = Duration.ofSeconds(10);
+
+  private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
   private final boolean keyed;
   private final boolean usersMayCompact;
   private final Supplier<ClusterImage> image;
@@ -140,6 +148,18 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     return String.valueOf(ADDRESS.get());
   }
 
+  /** A member whose peers lack its key has no leader, and only its log can say why. */
+  private Status refuseProcess() {
+    long now = System.nanoTime();
+    long due = nextWarningNanos.get();
+    if (now - due >= 0 && nextWarningNanos.compareAndSet(due, now + WARNING_PERIOD.toNanos())) {
+      LOG.warn(
+          "a process without this one's cluster key was refused: caller={}. Give all servers the same --cluster-key, or none",
+          callerAddress());
+    }
+    return NOT_OF_THE_CLUSTER;
+  }
+
   private Optional<Status> refusal(Level level, Selection selection) {
     Principal principal = selection.caller();
     AuthImage now = image.get().in(principal.namespace()).auth();
@@ -156,7 +176,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     }
     return switch (level == Level.USER && selection.isByOperator() ? Level.OPERATOR : level) {
       case OPEN -> Optional.empty();
-      case SYSTEM -> principal.isSystem() ? Optional.empty() : Optional.of(NOT_OF_THE_CLUSTER);
+      case SYSTEM -> principal.isSystem() ? Optional.empty() : Optional.of(refuseProcess());
       case USER, DEFAULT_USER -> permissionChecker.refusal(principal).map(AuthError::status);
       case ROOT, OPERATOR ->
         permissionChecker.refusalToAdminister(principal).map(AuthError::status);
