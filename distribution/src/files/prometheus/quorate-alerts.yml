@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: "Stores that sent heartbeats during the last hour and are silent now: {{ $value }}"
           action: "Run 'quorate store list' to find the store, read its log and start it. Other replicas serve its regions meanwhile."
+      - alert: QuorateSurvivesTooFewFailures
+        expr: max by (job) (quorate_cluster_failures_lacking) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster survives fewer failures than it is meant to. It lacks: {{ $value }}"
+          action: "Run 'quorate status'. Its warnings name the process that is down, or the command that completes the PD group."
       - alert: QuorateRegionsWithoutLeader
         expr: max by (job) (quorate_pd_regions_leaderless) > 0
         for: 1m

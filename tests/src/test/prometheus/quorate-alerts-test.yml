@@ -8,6 +8,7 @@ tests:
       - {series: 'quorate_pd_leading{job="db",instance="pd1"}', values: 1x120}
       - {series: 'quorate_pd_leading{job="db",instance="pd2"}', values: 0x120}
       - {series: 'quorate_pd_stores_up{job="db",instance="pd1"}', values: 3x120}
+      - {series: 'quorate_cluster_failures_lacking{job="db",instance="s1"}', values: 0x120}
       - {series: 'quorate_pd_regions_leaderless{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_pd_regions_readonly{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_pd_disk_full{job="db",instance="pd1"}', values: 0x120}
@@ -33,6 +34,7 @@ tests:
       - {series: 'quorate_pd_stores_up{job="other",instance="pd9"}', values: 5x120}
       - {series: 'quorate_pd_leading{job="db",instance="pd1"}', values: 1x100 0x20}
       - {series: 'quorate_pd_stores_up{job="db",instance="pd1"}', values: 3x100 2x20}
+      - {series: 'quorate_cluster_failures_lacking{job="db",instance="s1"}', values: 0x60 1x60}
       - {series: 'quorate_pd_regions_leaderless{job="db",instance="pd1"}', values: 0x100 4x20}
       - {series: 'quorate_pd_regions_readonly{job="db",instance="pd1"}', values: 0x100 4x20}
       - {series: 'quorate_pd_disk_full{job="db",instance="pd1"}', values: 0x100 1x20}
@@ -58,6 +60,7 @@ tests:
         eval_time: 110m
         exp_samples:
           - {labels: '{alertname="QuorateStoreSilent"}', value: 1}
+          - {labels: '{alertname="QuorateSurvivesTooFewFailures"}', value: 1}
           - {labels: '{alertname="QuorateRegionsWithoutLeader"}', value: 1}
           - {labels: '{alertname="QuorateNoPlacementLeader"}', value: 1}
           - {labels: '{alertname="QuoratePlacementUnreachable"}', value: 1}

@@ -43,7 +43,6 @@ class CommandLineTest {
         "store",
         "store run",
         "store drain",
-        "store maintenance two",
         "region",
         "region why",
         "region move-peer 1 2",

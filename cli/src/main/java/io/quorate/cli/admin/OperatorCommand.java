@@ -47,8 +47,7 @@ public final class OperatorCommand implements Runnable {
               description =
                   "Also print up to this many finished operators, the newest first. Default: ${DEFAULT-VALUE}.")
           int ended) {
-    OperatorTable.print(
-        output, cluster.withPlacement(pd -> pd.admin().listOperators(ended).join()));
+    OperatorTable.print(cluster, output, pd -> pd.admin().listOperators(ended).join());
     return ExitCode.OK;
   }
 
@@ -62,9 +61,9 @@ public final class OperatorCommand implements Runnable {
       @Mixin Output output,
       @Parameters(paramLabel = "REGION", description = "Region id.") long region) {
     OperatorTable.print(
+        cluster,
         output,
-        cluster.withPlacement(
-            pd -> PlacementChange.await(pd.admin().cancelOperator(new RegionId(region)))));
+        pd -> PlacementChange.await(pd.admin().cancelOperator(new RegionId(region))));
     return ExitCode.OK;
   }
 }

@@ -57,8 +57,8 @@ public final class RecoverCommand implements Runnable {
               description =
                   "Stores that are assumed to be lost. Default: all stores without heartbeats.")
           @Nullable
-          List<Long> lost) {
-    RecoveryFindings found = cluster.withOperator(client -> inspect(client, ids(lost)));
+          List<String> lost) {
+    RecoveryFindings found = cluster.withOperator(client -> inspect(client, ids(client, lost)));
     RecoveryTable table = new RecoveryTable(cluster);
     output.print(table.json(found), out -> table.print(out, found));
     return found.isWhole() ? ExitCode.OK : ExitCode.NO;
@@ -79,8 +79,8 @@ public final class RecoverCommand implements Runnable {
               split = ",",
               required = true,
               paramLabel = "STORE",
-              description = "Ids of all lost stores.")
-          List<Long> lost,
+              description = "All lost stores: their ids, or the names of their servers.")
+          List<String> lost,
       @Option(
               names = "--accept-data-loss",
               description = "Execute the recovery. Writes that only the lost stores had are lost.")
@@ -94,8 +94,8 @@ public final class RecoverCommand implements Runnable {
           Duration timeout) {
     RecoveryTable table = new RecoveryTable(cluster);
     RecoveryFindings left = cluster.withOperator(client -> accepted
-        ? recover(cluster, client, ids(lost), timeout, table)
-        : inspect(client, ids(lost)));
+        ? recover(cluster, client, ids(client, lost), timeout, table)
+        : inspect(client, ids(client, lost)));
     output.print(table.json(left), out -> {
       table.print(out, left);
       if (!accepted) {
@@ -158,7 +158,7 @@ public final class RecoverCommand implements Runnable {
     }
   }
 
-  private static List<StoreId> ids(@Nullable List<Long> stores) {
-    return stores == null ? List.of() : stores.stream().map(StoreId::new).toList();
+  private static List<StoreId> ids(QuorateClient client, @Nullable List<String> stores) {
+    return stores == null ? List.of() : StoreArguments.findAll(client.placement(), stores);
   }
 }

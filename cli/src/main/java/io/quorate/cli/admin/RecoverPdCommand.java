@@ -43,7 +43,7 @@ final class RecoverPdCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "STORE",
       description = "Stores that hold replicas and are lost permanently.")
-  private List<Long> lost = new ArrayList<>();
+  private List<String> lost = new ArrayList<>();
 
   @Option(
       names = "--with-holes",
@@ -59,14 +59,14 @@ final class RecoverPdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    RebuildRequest request = RebuildRequest.newBuilder()
+    RebuildRequest.Builder request = RebuildRequest.newBuilder()
         .setFinish(finish)
         .setWithoutAuthentication(withoutAuthentication)
-        .addAllLostStores(lost)
-        .setWithHoles(withHoles)
-        .build();
-    RebuildResponse found =
-        cluster.withPlacement(pd -> PlacementChange.await(pd.recovery().rebuild(request)));
+        .setWithHoles(withHoles);
+    RebuildResponse found = cluster.withPlacement(pd -> {
+      StoreArguments.findAll(pd, lost).forEach(store -> request.addLostStores(store.value()));
+      return PlacementChange.await(pd.recovery().rebuild(request.build()));
+    });
     output.print(json(found), out -> print(out, found));
     return found.getFinished() ? ExitCode.OK : ExitCode.NO;
   }

@@ -4,12 +4,12 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.client.placement.AdminClient;
 import io.quorate.client.placement.Located;
+import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.RegionListing;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
-import io.quorate.model.StoreId;
+import io.quorate.model.StoreNames;
 import io.quorate.proto.CheckRegionsResponse;
 import io.quorate.proto.OperatorStatus;
 import java.util.ArrayList;
@@ -54,12 +54,13 @@ public final class RegionCommand implements Runnable {
       @Mixin ClientOptions cluster,
       @Mixin Output output,
       @Parameters(paramLabel = "REGION", description = "Region id.") long id) {
-    record Shown(RegionListing listing, List<OperatorStatus> operators) {}
+    record Shown(RegionListing listing, List<OperatorStatus> operators, StoreNames names) {}
     Shown shown = cluster.withPlacement(pd -> new Shown(
         pd.lookup(new RegionId(id)).join(),
         pd.admin().listOperators(0).join().stream()
             .filter(operator -> operator.getRegionId() == id)
-            .toList()));
+            .toList(),
+        StoreArguments.names(pd)));
     if (shown.listing().regions().isEmpty()) {
       output.print(Map.of(), out -> out.println("region " + id + " is unknown"));
       return ExitCode.NO;
@@ -71,7 +72,7 @@ public final class RegionCommand implements Runnable {
         "operators",
         shown.operators().stream().map(OperatorStatus::getStepsList).toList());
     output.print(json, out -> {
-      table.print(out, List.of(region));
+      table.print(out, List.of(region), shown.names());
       if (!region.down().isEmpty() || !region.pending().isEmpty()) {
         out.println("replicas down: " + region.down() + ", behind: " + region.pending());
       }
@@ -120,9 +121,9 @@ public final class RegionCommand implements Runnable {
         cluster,
         output,
         wait,
-        admin -> splitKeys.isEmpty()
-            ? admin.split(new RegionId(region), scatter)
-            : admin.split(splitKeys, scatter));
+        pd -> splitKeys.isEmpty()
+            ? pd.admin().split(new RegionId(region), scatter)
+            : pd.admin().split(splitKeys, scatter));
   }
 
   @Command(
@@ -143,7 +144,7 @@ public final class RegionCommand implements Runnable {
     RegionId last = new RegionId(regions.get(regions.size() - 1));
     Optional<RegionId> left =
         regions.size() == 2 ? Optional.of(new RegionId(regions.get(0))) : Optional.empty();
-    return operators(cluster, output, wait, admin -> admin.merge(left, last));
+    return operators(cluster, output, wait, pd -> pd.admin().merge(left, last));
   }
 
   @Command(
@@ -154,13 +155,16 @@ public final class RegionCommand implements Runnable {
       @Mixin Output output,
       @Mixin WaitOptions wait,
       @Parameters(index = "0", paramLabel = "REGION", description = "Region id.") long region,
-      @Parameters(index = "1", paramLabel = "STORE", description = "Store of the new leader.")
-          long store) {
+      @Parameters(
+              index = "1",
+              paramLabel = "STORE",
+              description = "Store of the new leader: its id, or the name of its server.")
+          String store) {
     return operators(
         cluster,
         output,
         wait,
-        admin -> admin.transferLeader(new RegionId(region), new StoreId(store)));
+        pd -> pd.admin().transferLeader(new RegionId(region), StoreArguments.find(pd, store)));
   }
 
   @Command(
@@ -174,14 +178,19 @@ public final class RegionCommand implements Runnable {
       @Mixin Output output,
       @Mixin WaitOptions wait,
       @Parameters(index = "0", paramLabel = "REGION", description = "Region id.") long region,
-      @Parameters(index = "1", paramLabel = "FROM", description = "Store that holds the replica.")
-          long from,
-      @Parameters(index = "2", paramLabel = "TO", description = "Store to move it to.") long to) {
+      @Parameters(
+              index = "1",
+              paramLabel = "FROM",
+              description = "Store that holds the replica: its id, or the name of its server.")
+          String from,
+      @Parameters(index = "2", paramLabel = "TO", description = "Store to move it to.") String to) {
     return operators(
         cluster,
         output,
         wait,
-        admin -> admin.movePeer(new RegionId(region), new StoreId(from), new StoreId(to)));
+        pd -> pd.admin()
+            .movePeer(
+                new RegionId(region), StoreArguments.find(pd, from), StoreArguments.find(pd, to)));
   }
 
   @Command(
@@ -194,10 +203,7 @@ public final class RegionCommand implements Runnable {
       @Mixin ClientOptions cluster,
       @Mixin Output output,
       @Parameters(paramLabel = "REGION", description = "Region id.") long region) {
-    List<String> lines =
-        cluster.withPlacement(pd -> pd.admin().why(new RegionId(region)).join());
-    output.print(List.copyOf(lines), out -> lines.forEach(out::println));
-    return ExitCode.OK;
+    return Explanation.print(cluster, output, pd -> pd.admin().why(new RegionId(region)));
   }
 
   @Command(
@@ -270,15 +276,14 @@ public final class RegionCommand implements Runnable {
       ClientOptions cluster,
       Output output,
       WaitOptions wait,
-      Function<AdminClient, CompletableFuture<List<OperatorStatus>>> order) {
-    List<OperatorStatus> operators = cluster.withPlacement(pd -> {
-      List<OperatorStatus> ordered = PlacementChange.await(order.apply(pd.admin()));
+      Function<PlacementClient, CompletableFuture<List<OperatorStatus>>> order) {
+    List<OperatorStatus> operators = OperatorTable.print(cluster, output, pd -> {
+      List<OperatorStatus> ordered = PlacementChange.await(order.apply(pd));
       cluster.markWritten("the operators were created: see 'quorate operator list'");
       return wait.wanted()
           ? new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()).operators(ordered)
           : ordered;
     });
-    OperatorTable.print(output, operators);
     boolean done = operators.stream()
         .allMatch(operator -> operator.getState() == OperatorStatus.State.SUCCESS);
     return wait.wanted() && !done ? ExitCode.NO : ExitCode.OK;

@@ -5,6 +5,7 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.model.StoreNames;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,9 +24,13 @@ final class RegionListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<Located> regions = cluster.withPlacement(RegionListCommand::all);
+    record Listed(List<Located> regions, StoreNames names) {}
+    Listed listed = cluster.withPlacement(pd -> new Listed(all(pd), StoreArguments.names(pd)));
+    List<Located> regions = listed.regions();
     RegionTable table = new RegionTable(cluster, regions);
-    output.print(regions.stream().map(table::json).toList(), out -> table.print(out, regions));
+    output.print(
+        regions.stream().map(table::json).toList(),
+        out -> table.print(out, regions, listed.names()));
     return ExitCode.OK;
   }
 

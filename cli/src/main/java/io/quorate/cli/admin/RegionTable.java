@@ -6,6 +6,7 @@ import io.quorate.console.json.RegionJson;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
+import io.quorate.model.StoreNames;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceStatus;
@@ -38,20 +39,25 @@ final class RegionTable {
         : Map.of();
   }
 
-  void print(PrintWriter out, List<Located> regions) {
+  void print(PrintWriter out, List<Located> regions, StoreNames names) {
     Table table = new Table("%-8s %-7s %-7s %-10s %-22s %s")
-        .row("region", "epoch", "leader", Table.text("bytes", "size"), "replicas", "keys");
-    regions.forEach(each -> table.row(
-        each.region().id(),
-        each.region().epoch(),
-        each.leader()
-            .filter(peer -> each.isLed())
+        .row("region", "epoch", "leader", Table.text("bytes", "size"), "replicas", "keys")
+        .last("servers");
+    regions.forEach(each -> table
+        .row(
+            each.region().id(),
+            each.region().epoch(),
+            each.leader()
+                .filter(peer -> each.isLed())
+                .map(peer -> "s" + peer.store())
+                .orElse("-"),
+            Table.bytes(each.approximateBytes()),
+            each.region().peers().stream().map(Peer::toString).collect(Collectors.joining(" ")),
+            keys(each.region().range())
+                + (each.isReadOnly() ? " read-only: a store is out of disk space" : ""))
+        .last(names.legendOf(each.region().peers().stream()
             .map(peer -> "s" + peer.store())
-            .orElse("-"),
-        Table.bytes(each.approximateBytes()),
-        each.region().peers().stream().map(Peer::toString).collect(Collectors.joining(" ")),
-        keys(each.region().range())
-            + (each.isReadOnly() ? " read-only: a store is out of disk space" : "")));
+            .collect(Collectors.joining(" ")))));
     table.print(out);
   }
 

@@ -15,7 +15,9 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.Problem;
 import io.quorate.health.RegionState;
 import io.quorate.health.ZoneFailures;
+import io.quorate.model.PlacementTraffic;
 import io.quorate.model.ServerMembers;
+import io.quorate.model.StoreNames;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MembersResponse;
@@ -122,7 +124,8 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    State state = cluster.withPlacement(StatusCommand::request);
+    State state = cluster.withPlacement(this::requestOrProbe);
+    StoreNames names = new StoreNames(state.health.cluster().getStoresList());
     output.print(json(state), out -> {
       MembersResponse members = state.members;
       out.printf(
@@ -137,7 +140,8 @@ public final class StatusCommand implements Callable<Integer> {
                   ? ", leads in term " + members.getTerm()
                   : "")
               + (state.unavailablePds().contains(pd.getMemberId()) ? ", unavailable" : "")
-              + disk(pd, state.disks(), StandardOutput.isTerminal(out))));
+              + disk(pd, state.disks(), StandardOutput.isTerminal(out))
+              + onServer(names.at(PlacementTraffic.peerAddress(pd)))));
       if (!state.bootstrapped()) {
         out.println("waiting   for stores: " + members.getJoinedStores() + " of "
             + members.getBootstrapStores() + " joined");
@@ -155,10 +159,40 @@ public final class StatusCommand implements Callable<Integer> {
           .moves
           .filter(left -> left.getBytes() > 0)
           .ifPresent(left -> out.println(MovesText.after("moving    ", left)));
+      printNames(state, names, out);
       printRoundTrips(state, out);
       printProblems(state.health, out);
     });
     return state.health.isHealthy() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  private static String onServer(String name) {
+    return name.isEmpty() ? "" : ", on " + name;
+  }
+
+  private static void printNames(State state, StoreNames names, PrintWriter out) {
+    String servers = state.stores().stream()
+        .map(store -> store.getStore().getStoreId())
+        .filter(store -> !names.of(store).isEmpty())
+        .map(store -> names.of(store) + " is store " + store)
+        .collect(Collectors.joining(", "));
+    if (!servers.isEmpty()) {
+      out.println("servers   " + servers);
+    }
+  }
+
+  /** Without a leader, only each process can say how it is. */
+  private State requestOrProbe(PlacementClient placement) {
+    try {
+      return request(placement);
+    } catch (CompletionException e) {
+      if (Failure.of(e).exitCode() == ExitCode.UNAVAILABLE) {
+        AddressProbe.print(
+            output,
+            AddressProbe.query(cluster.transport(), cluster.pd(), placement.knownMembers()));
+      }
+      throw e;
+    }
   }
 
   /** Returns the milliseconds from each live store to the others. */
@@ -295,6 +329,8 @@ public final class StatusCommand implements Callable<Integer> {
       json.put("zone_may_fail", zones);
       json.put("pd_zones_known", failures.includesPlacement());
     }
+    json.put("failures_intended", state.health.failuresIntended());
+    json.put("server_names", new StoreNames(state.health.cluster().getStoresList()).all());
     return json;
   }
 }

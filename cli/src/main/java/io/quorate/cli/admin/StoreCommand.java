@@ -5,14 +5,21 @@ import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.cli.server.StoreRunCommand;
+import io.quorate.client.placement.PlacementClient;
 import io.quorate.console.json.StoreJson;
+import io.quorate.health.DrainOutlook;
 import io.quorate.model.StoreId;
+import io.quorate.model.StoreNames;
 import io.quorate.proto.ChangeStoreRequest;
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,24 +49,27 @@ public final class StoreCommand implements Runnable {
   int show(
       @Mixin ClientOptions cluster,
       @Mixin Output output,
-      @Parameters(paramLabel = "STORE", description = "Store id.") long id) {
-    record Shown(List<StoreStatus> stores, List<String> lines) {}
+      @Parameters(paramLabel = "STORE", description = StoreArguments.DESCRIPTION) String store) {
+    record Shown(List<StoreStatus> stores, List<String> lines, StoreNames names) {}
     Shown shown = cluster.withPlacement(pd -> {
-      List<StoreStatus> stores = pd.listStores().join().stream()
-          .filter(store -> store.getStore().getStoreId() == id)
+      StoreId id = StoreArguments.find(pd, store);
+      List<StoreStatus> all = pd.listStores().join();
+      List<StoreStatus> stores = all.stream()
+          .filter(each -> each.getStore().getStoreId() == id.value())
           .toList();
       return new Shown(
-          stores, stores.isEmpty() ? List.of() : pd.admin().why(new StoreId(id)).join());
+          stores, stores.isEmpty() ? List.of() : pd.admin().why(id).join(), new StoreNames(all));
     });
     if (shown.stores().isEmpty()) {
-      output.print(Map.of(), out -> out.println("no such store: " + id));
+      output.print(Map.of(), out -> out.println("no such store: " + store));
       return ExitCode.NO;
     }
     Map<String, Object> json = StoreJson.of(shown.stores().get(0));
     json.put("why", List.copyOf(shown.lines()));
+    StoreJson.addName(json, shown.stores().get(0));
     output.print(json, out -> {
       StoreListCommand.print(out, shown.stores());
-      shown.lines().forEach(out::println);
+      shown.lines().forEach(line -> out.println(shown.names().addTo(line)));
     });
     return ExitCode.OK;
   }
@@ -67,30 +77,29 @@ public final class StoreCommand implements Runnable {
   @Command(
       name = "drain",
       description = {
-        "Drains a store permanently: its replicas are recreated on other stores, then it is retired automatically.",
+        "Drains a store permanently: its replicas are recreated on other stores, then it is retired automatically. A server also hands its placement driver to another one, and may then be switched off.",
         "'store why' shows the remaining replicas. 'store undrain' cancels the drain until the store is retired. The data directory of a retired store cannot be used again."
       })
   int drain(
       @Mixin ClientOptions cluster,
       @Mixin Output output,
       @Mixin WaitOptions wait,
-      @Parameters(paramLabel = "STORE", description = "Store id.") long id) {
-    return change(
-        cluster,
-        output,
-        id,
-        ChangeStoreRequest.Change.DRAIN,
-        wait,
-        loop -> loop.retired(new StoreId(id)));
+      @Parameters(paramLabel = "STORE", description = StoreArguments.DESCRIPTION) String store) {
+    return change(cluster, output, store, ChangeStoreRequest.Change.DRAIN, wait, WaitLoop::retired);
   }
 
   @Command(name = "undrain", description = "Cancels the drain of a store.")
   int undrain(
       @Mixin ClientOptions cluster,
       @Mixin Output output,
-      @Parameters(paramLabel = "STORE", description = "Store id.") long id) {
+      @Parameters(paramLabel = "STORE", description = StoreArguments.DESCRIPTION) String store) {
     return change(
-        cluster, output, id, ChangeStoreRequest.Change.UNDO_DRAIN, new WaitOptions(), loop -> true);
+        cluster,
+        output,
+        store,
+        ChangeStoreRequest.Change.UNDO_DRAIN,
+        new WaitOptions(),
+        (loop, id) -> true);
   }
 
   @Command(
@@ -103,15 +112,15 @@ public final class StoreCommand implements Runnable {
       @Mixin ClientOptions cluster,
       @Mixin Output output,
       @Mixin WaitOptions wait,
-      @Parameters(paramLabel = "STORE", description = "Store id.") long id,
+      @Parameters(paramLabel = "STORE", description = StoreArguments.DESCRIPTION) String store,
       @Option(names = "--off", description = "End the maintenance.") boolean off) {
     return change(
         cluster,
         output,
-        id,
+        store,
         off ? ChangeStoreRequest.Change.MAINTENANCE_OFF : ChangeStoreRequest.Change.MAINTENANCE_ON,
         wait,
-        loop -> off || loop.leadsNothing(new StoreId(id)));
+        (loop, id) -> off || loop.leadsNothing(id));
   }
 
   @Command(
@@ -122,40 +131,87 @@ public final class StoreCommand implements Runnable {
   int why(
       @Mixin ClientOptions cluster,
       @Mixin Output output,
-      @Parameters(paramLabel = "STORE", description = "Store id.") long id) {
-    List<String> lines =
-        cluster.withPlacement(pd -> pd.admin().why(new StoreId(id)).join());
-    output.print(List.copyOf(lines), out -> lines.forEach(out::println));
-    return ExitCode.OK;
+      @Parameters(paramLabel = "STORE", description = StoreArguments.DESCRIPTION) String store) {
+    return Explanation.print(cluster, output, pd -> pd.admin().why(StoreArguments.find(pd, store)));
   }
+
+  /** @param cluster as it is afterwards */
+  private record Changed(long id, StoreState state, boolean done, ListStoresResponse cluster) {}
 
   private int change(
       ClientOptions cluster,
       Output output,
-      long id,
+      String store,
       ChangeStoreRequest.Change change,
       WaitOptions wait,
-      Predicate<WaitLoop> done) {
-    record Changed(StoreState state, boolean done) {}
+      BiPredicate<WaitLoop, StoreId> done) {
+    boolean drains = change == ChangeStoreRequest.Change.DRAIN;
     Changed changed = cluster.withPlacement(pd -> {
-      StoreState state = PlacementChange.await(pd.admin().changeStore(new StoreId(id), change));
+      StoreId id = StoreArguments.find(pd, store);
+      StoreState state = PlacementChange.await(pd.admin().changeStore(id, change));
       cluster.markWritten("store " + id + " is " + state + " nevertheless");
-      boolean over = !wait.wanted()
-          || done.test(new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()));
-      return new Changed(
-          !wait.wanted()
-              ? state
-              : pd.listStores().join().stream()
-                  .filter(store -> store.getStore().getStoreId() == id)
-                  .map(store -> store.getStore().getState())
-                  .findFirst()
-                  .orElse(state),
-          over);
+      ListStoresResponse begun = pd.stores().join();
+      if (drains) {
+        warnIfEndless(begun, id.value());
+      }
+      return wait.wanted()
+          ? await(pd, id, state, wait, done)
+          : new Changed(id.value(), state, /* done= */ true, begun);
     });
-    output.print(
-        Map.of("store", id, "state", changed.state().name(), "done", changed.done()),
-        out -> out.println("store " + id + " is " + changed.state()
-            + (changed.done() ? "" : ", timed out: 'quorate store why " + id + "'")));
+    print(output, changed, drains);
     return changed.done() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  private Changed await(
+      PlacementClient pd,
+      StoreId id,
+      StoreState state,
+      WaitOptions wait,
+      BiPredicate<WaitLoop, StoreId> done) {
+    boolean over = done.test(new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()), id);
+    ListStoresResponse now = pd.stores().join();
+    Optional<StoreState> reached = now.getStoresList().stream()
+        .filter(each -> each.getStore().getStoreId() == id.value())
+        .map(each -> each.getStore().getState())
+        .findFirst();
+    return new Changed(id.value(), reached.orElse(state), over, now);
+  }
+
+  /** The drain stays in force, since a new store may be about to join. */
+  private void warnIfEndless(ListStoresResponse cluster, long id) {
+    String cause = new DrainOutlook(cluster, id).whyEndless();
+    if (!cause.isEmpty()) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("warning: the drain of "
+          + new StoreNames(cluster.getStoresList()).addTo("store " + id) + " cannot end: "
+          + cause + ". Add a store or a server, or run 'quorate store undrain " + id + "'");
+      err.flush();
+    }
+  }
+
+  private static void print(Output output, Changed changed, boolean drains) {
+    long id = changed.id();
+    String name = new StoreNames(changed.cluster().getStoresList()).of(id);
+    boolean mustStay = drains && new DrainOutlook(changed.cluster(), id).mustStay();
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("store", id);
+    json.put("state", changed.state().name());
+    json.put("done", changed.done());
+    if (!name.isEmpty()) {
+      json.put("name", name);
+      json.put("must_stay", mustStay);
+    }
+    output.print(json, out -> {
+      out.println("store " + id + " is " + changed.state()
+          + (changed.done() ? "" : ", timed out: 'quorate store why " + id + "'")
+          + (name.isEmpty() ? "" : " (server " + name + ")"));
+      if (mustStay) {
+        out.println(name + " must stay running: no other server can take its placement driver. "
+            + (changed.cluster().hasPlacementPlan() ? "Add a server" : "Upgrade all processes")
+            + ", or shrink the group with 'quorate pd remove " + name + "'");
+      } else if (!name.isEmpty() && changed.state() == StoreState.RETIRED) {
+        out.println(name + " may be switched off");
+      }
+    });
   }
 }

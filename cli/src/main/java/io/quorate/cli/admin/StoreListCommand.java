@@ -5,6 +5,7 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.console.json.StoreJson;
+import io.quorate.model.StoreNames;
 import io.quorate.proto.StoreStatus;
 import java.io.PrintWriter;
 import java.util.List;
@@ -30,7 +31,7 @@ final class StoreListCommand implements Callable<Integer> {
   public Integer call() {
     List<StoreStatus> stores =
         cluster.withPlacement((PlacementClient pd) -> pd.listStores().join());
-    output.print(stores.stream().map(StoreJson::of).toList(), out -> print(out, stores));
+    output.print(stores.stream().map(StoreJson::named).toList(), out -> print(out, stores));
     return ExitCode.OK;
   }
 
@@ -44,16 +45,19 @@ final class StoreListCommand implements Callable<Integer> {
             "regions",
             "leaders",
             Table.text("used", "disk used"),
-            "labels");
-    stores.forEach(each -> table.row(
-        each.getStore().getStoreId(),
-        each.getStore().getState(),
-        each.getStore().getClientAddress(),
-        each.getStore().getPeerAddress(),
-        each.getStats().getRegionCount(),
-        each.getStats().getLeaderCount(),
-        Table.bytes(each.getStats().getUsedBytes()),
-        labelsAndFaults(each)));
+            "labels")
+        .last("server");
+    stores.forEach(each -> table
+        .row(
+            each.getStore().getStoreId(),
+            each.getStore().getState(),
+            each.getStore().getClientAddress(),
+            each.getStore().getPeerAddress(),
+            each.getStats().getRegionCount(),
+            each.getStats().getLeaderCount(),
+            Table.bytes(each.getStats().getUsedBytes()),
+            labelsAndFaults(each))
+        .last(StoreNames.of(each.getStore())));
     table.print(out);
   }
 

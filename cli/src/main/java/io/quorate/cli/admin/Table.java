@@ -1,12 +1,15 @@
 package io.quorate.cli.admin;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.quorate.cli.option.StandardOutput;
 import io.quorate.cli.text.Units;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +28,7 @@ final class Table {
 
   private final String pipedFormat;
   private final List<Row> rows = new ArrayList<>();
+  private final Map<Integer, String> lastColumn = new HashMap<>();
 
   /** @param pipedFormat format of a row, with one {@code %s} for each column */
   Table(String pipedFormat) {
@@ -50,6 +54,16 @@ final class Table {
     return this;
   }
 
+  /**
+   * Sets the cell of the last row in a further column. That column is left out unless a row below
+   * the titles has a text in it.
+   */
+  @CanIgnoreReturnValue
+  Table last(String text) {
+    lastColumn.put(rows.size() - 1, text);
+    return this;
+  }
+
   private static Cell cell(Object value) {
     return value instanceof Cell cell
         ? cell
@@ -68,11 +82,16 @@ final class Table {
   List<String> lines(boolean terminal) {
     String format = terminal ? fittedFormat() : pipedFormat;
     List<String> lines = new ArrayList<>();
-    for (Row row : rows) {
+    boolean further = lastColumn.entrySet().stream()
+        .anyMatch(cell -> cell.getKey() > 0 && !cell.getValue().isEmpty());
+    for (int number = 0; number < rows.size(); number++) {
+      Row row = rows.get(number);
+      String last = lastColumn.getOrDefault(number, "");
       String line = String.format(
-          Locale.ROOT,
-          format,
-          row.cells.stream().map(terminal ? Cell::readable : Cell::piped).toArray());
+              Locale.ROOT,
+              format,
+              row.cells.stream().map(terminal ? Cell::readable : Cell::piped).toArray())
+          + (further ? "  " + (last.isEmpty() ? "-" : last) : "");
       lines.add(terminal ? line.stripTrailing() : line);
       lines.addAll(row.details);
     }

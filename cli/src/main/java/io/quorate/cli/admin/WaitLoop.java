@@ -6,6 +6,7 @@ import io.quorate.cli.text.MovesText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.model.StoreId;
+import io.quorate.model.StoreNames;
 import io.quorate.proto.ChangeMemberResponse;
 import io.quorate.proto.MovesLeft;
 import io.quorate.proto.OperatorStatus;
@@ -153,8 +154,9 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
       Optional<StoreStatus> now = placement.listStores().join().stream()
           .filter(status -> status.getStore().getStoreId() == store.value())
           .findFirst();
-      now.ifPresent(status ->
-          line.update(words.of(status), done.test(status) ? MovesLeft::getDefaultInstance : left));
+      now.ifPresent(status -> line.update(
+          new StoreNames(List.of(status)).addTo(words.of(status)),
+          done.test(status) ? MovesLeft::getDefaultInstance : left));
       return now.filter(done).isPresent();
     });
   }

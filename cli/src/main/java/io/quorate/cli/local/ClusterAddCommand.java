@@ -4,7 +4,12 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.Output;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.PlacementClient;
 import io.quorate.embedded.NotServingException;
+import io.quorate.model.StoreId;
+import io.quorate.model.StoreNames;
+import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStatus;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,6 +108,7 @@ final class ClusterAddCommand implements Callable<Integer> {
           name + " has joined on " + layout.storeAddress(ClusterLayout.numberOf(name))));
       boolean balanced = new BalanceLoop(client.placement(), progress)
           .await(waitTimeout, () -> watch.requireRunning(client, added));
+      explainEmptyStores(client.placement(), layout, added, progress);
       output.print(
           Map.of("added", added, "balanced", balanced),
           out -> out.println(
@@ -111,6 +117,39 @@ final class ClusterAddCommand implements Callable<Integer> {
                   : "not balanced yet: 'quorate store why ID' shows what a store waits for"));
       return balanced ? ExitCode.OK : ExitCode.NO;
     }
+  }
+
+  private static void explainEmptyStores(
+      PlacementClient placement, ClusterLayout layout, List<String> added, PrintWriter progress) {
+    try {
+      List<StoreStatus> stores = placement.listStores().join();
+      for (String name : added) {
+        String address = layout.storeAddress(ClusterLayout.numberOf(name));
+        stores.stream()
+            .filter(store -> store.getStore().getClientAddress().equals(address))
+            .filter(store -> store.getStore().getState() != StoreState.RETIRED)
+            .filter(store -> store.getStats().getRegionCount() == 0)
+            .forEach(store -> progress.println(
+                name + " holds no replica: " + whyEmpty(placement, stores, store)));
+      }
+    } catch (CompletionException e) {
+      progress.println("no response from the placement driver: " + Failure.of(e).message());
+    }
+    progress.flush();
+  }
+
+  private static String whyEmpty(
+      PlacementClient placement, List<StoreStatus> stores, StoreStatus empty) {
+    int regions = placement.listAllRegions().join().size();
+    if (stores.stream().allMatch(store -> store.getStats().getRegionCount() <= 1)) {
+      return "no store has more than one, so a move would gain nothing. It receives some when the "
+          + (regions == 1 ? "region has" : "regions have")
+          + " grown and split, or after 'quorate region split'";
+    }
+    return new StoreNames(stores)
+        .addTo(String.join(
+            "; ",
+            placement.admin().why(new StoreId(empty.getStore().getStoreId())).join()));
   }
 
   private void requireResponse(QuorateClient client) {

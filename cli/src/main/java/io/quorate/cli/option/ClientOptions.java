@@ -12,6 +12,7 @@ import io.quorate.client.json.KeyJson;
 import io.quorate.client.json.TupleText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.client.transport.TransportConfig;
 import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -46,6 +47,15 @@ public final class ClientOptions {
 
   public Duration timeout() {
     return connection.timeout();
+  }
+
+  /** Returns the addresses of the cluster, separated by commas. */
+  public String pd() {
+    return connection.pd();
+  }
+
+  public TransportConfig transport() {
+    return connection.transport();
   }
 
   public boolean isHex() {

@@ -1,5 +1,7 @@
 package io.quorate.cli.option;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.quorate.cli.exit.CommandFailedException;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
@@ -25,6 +27,8 @@ public final class LocalAddress {
       "start one with 'quorate dev', or name another with --pd or QUORATE_PD";
 
   private static final int TIMEOUT_MILLIS = 500;
+  private static final String HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+  private static final String HTTP1 = "HTTP/1";
 
   private LocalAddress() {}
 
@@ -43,13 +47,26 @@ public final class LocalAddress {
    */
   static String find(String pd, String server) {
     if (listens(pd)) {
-      return pd;
+      return listens(server) && servesOnlyHttp1(pd) ? server : pd;
     }
     if (listens(server)) {
       return pd + "," + server;
     }
     throw new CommandFailedException(
         new Failure("no cluster runs on " + server + ": " + ADVICE, ExitCode.UNAVAILABLE));
+  }
+
+  /** etcd's usual port for metrics is the default port of PD. */
+  private static boolean servesOnlyHttp1(String address) {
+    HostPort parsed = HostPort.parse(address);
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(parsed.host(), parsed.port()), TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      socket.getOutputStream().write(HTTP2_PREFACE.getBytes(US_ASCII));
+      return new String(socket.getInputStream().readNBytes(HTTP1.length()), US_ASCII).equals(HTTP1);
+    } catch (IOException e) {
+      return false; // A PD with TLS closes the connection.
+    }
   }
 
   private static boolean listens(String address) {

@@ -23,7 +23,7 @@ final class MemberOptions {
       paramLabel = "NAME",
       defaultValue = "default",
       description =
-          "Name of this server in --initial-cluster and in the member list. Default: ${DEFAULT-VALUE}.")
+          "Name of this server in --initial-cluster and in the member list. Default: ${DEFAULT-VALUE}; a server that joins is named after its peer address.")
   private String name = "";
 
   @Option(

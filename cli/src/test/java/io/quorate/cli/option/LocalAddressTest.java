@@ -3,6 +3,7 @@ package io.quorate.cli.option;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.sun.net.httpserver.HttpServer;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import java.io.IOException;
@@ -13,6 +14,21 @@ import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
 class LocalAddressTest {
+  @Test
+  void aPortForMetricsIsNotTakenForAPlacementDriver() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    HttpServer metrics = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
+    metrics.start();
+    try (ServerSocket clients = new ServerSocket(0, 0, loopback)) {
+      String server = "127.0.0.1:" + clients.getLocalPort();
+
+      assertThat(LocalAddress.find("127.0.0.1:" + metrics.getAddress().getPort(), server))
+          .isEqualTo(server);
+    } finally {
+      metrics.stop(0);
+    }
+  }
+
   @Test
   void aServerIsUsedOnlyIfNoPlacementDriverListens() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();

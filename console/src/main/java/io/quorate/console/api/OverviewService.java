@@ -72,6 +72,7 @@ final class OverviewService {
     json.put("uptime_ms", store.getStats().getUptimeMs());
     json.put("round_trip_micros", new TreeMap<>(store.getStats().getRoundTripMicrosMap()));
     json.put("requests", RequestsJson.of(store.getStats().getRequests()));
+    StoreJson.addName(json, store);
     return json;
   }
 
@@ -98,6 +99,7 @@ final class OverviewService {
     json.put("failures_survived", health.majorities().failuresSurvived());
     json.put(
         "problems", health.problems().stream().map(OverviewService::problem).toList());
+    json.put("failures_intended", health.failuresIntended());
     return json;
   }
 
@@ -135,7 +137,7 @@ final class OverviewService {
   Object stores(ApiRequest request, QuorateClient client) {
     return Map.of(
         "stores",
-        client.placement().listStores().join().stream().map(StoreJson::of).toList());
+        client.placement().listStores().join().stream().map(StoreJson::named).toList());
   }
 
   /** When which revision was the newest, the oldest first: tells how old a version is. */

@@ -1,5 +1,6 @@
 package io.quorate.console.json;
 
+import io.quorate.model.StoreNames;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,6 +26,21 @@ public final class StoreJson {
     json.put("disk_stalled", status.getStats().getDiskStalled());
     json.put("highest_revision", status.getStats().getHighestRevision());
     json.put("silence_ms", status.getSilenceMs());
+    return json;
+  }
+
+  /** Adds the name of the store's server, if it has one. Scripts expect new fields at the end. */
+  public static void addName(Map<String, Object> json, StoreStatus status) {
+    String name = StoreNames.of(status.getStore());
+    if (!name.isEmpty()) {
+      json.put("name", name);
+    }
+  }
+
+  /** Like {@link #of}, with the name. */
+  public static Map<String, Object> named(StoreStatus status) {
+    Map<String, Object> json = of(status);
+    addName(json, status);
     return json;
   }
 }

@@ -23,6 +23,17 @@ export function remember(token) {
   else sessionStorage.removeItem(SESSION);
 }
 
+/** The names of the servers, by the ids of their stores, as the last responses had them. */
+const names = new Map();
+
+function withNames(json) {
+  [json, json.stores].flat().forEach(each => each?.store && each.name && names.set(each.store, each.name));
+  return json;
+}
+
+/** The name of a store's server in parentheses, after a space; empty for a separate store. */
+export const server = id => names.has(Number(id)) ? ` (${names.get(Number(id))})` : '';
+
 async function call(method, path, parameters, body, signal) {
   const all = { namespace: IN_NAMESPACE.test(path) ? chosen() : undefined, ...parameters };
   const query = new URLSearchParams(Object.entries(all).filter(([, value]) => value !== undefined));
@@ -39,7 +50,7 @@ async function call(method, path, parameters, body, signal) {
     throw new ApiError(0, 'no_console', 'The console does not respond. Is its process still running?');
   }
   const json = await response.json().catch(() => ({}));
-  if (response.ok) return json;
+  if (response.ok) return withNames(json);
   const { code = 'unknown', message = response.statusText } = json.error ?? {};
   if (response.status === 401 && path !== '/login') session.dispatchEvent(new Event('login'));
   throw new ApiError(response.status, code, message);

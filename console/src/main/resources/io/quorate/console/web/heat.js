@@ -1,6 +1,6 @@
 // The heat map: which keys are read and written, and when.
 
-import { bytes, field, get, poll } from './api.js';
+import { bytes, field, get, poll, server } from './api.js';
 import { el, fill } from './dom.js';
 import { SPANS, amount, axisStart, boundary, clock, size, storedRange } from './format.js';
 import { HeatMap } from './heatmap.js';
@@ -17,7 +17,7 @@ const BUSIEST = 8;
 /** Which region it is and who leads it. */
 function owner({ region, regions, leader_store: leader }) {
   if (region === undefined) return `${regions} regions`;
-  return `region ${region}${leader ? `, led by store ${leader}` : ', without a leader'}`;
+  return `region ${region}${leader ? `, led by store ${leader}${server(leader)}` : ', without a leader'}`;
 }
 
 export function open(main, at, { failed, recovered }) {

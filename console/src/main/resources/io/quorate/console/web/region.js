@@ -1,6 +1,6 @@
 // One region: its replicas, what the placement driver plans for it and why, and its locks.
 
-import { bytes, get, poll, post } from './api.js';
+import { bytes, get, poll, post, server } from './api.js';
 import { command } from './command.js';
 import { ask, notice } from './dialog.js';
 import { el, fill } from './dom.js';
@@ -24,7 +24,7 @@ function health(region, { replica, store }) {
 
 function replicas(region) {
   return table([
-    { title: 'Store', align: 'right', cell: row => `s${row.store}` },
+    { title: 'Store', align: 'right', cell: row => `s${row.store}${server(row.store)}` },
     { title: 'State', cell: row => health(region, row) },
     { title: 'Role', cell: row => row.role.toLowerCase() },
     { title: 'Replica', align: 'right', cell: row => String(row.replica) },
@@ -64,7 +64,7 @@ export function open(main, at, { failed, recovered }) {
   }
 
   const others = () => stores.filter(({ store, state: now }) => now === 'UP' && !region.replicas.some(row => row.store === store));
-  const choice = list => list.map(store => ({ value: store, label: `s${store}` }));
+  const choice = list => list.map(store => ({ value: store, label: `s${store}${server(store)}` }));
 
   const actions = [
     ['Split …', () => ask({

@@ -1,6 +1,6 @@
 // All regions in one table.
 
-import { bytes, get, poll } from './api.js';
+import { bytes, get, poll, server } from './api.js';
 import { el } from './dom.js';
 import { amount, boundary, count, plain, size, state, storedRange } from './format.js';
 import { locate } from './namespace.js';
@@ -12,7 +12,7 @@ const COLUMNS = [
   { title: 'Range', width: 'minmax(16rem, 1fr)', by: row => row.order, cell: row => storedRange(bytes(row, 'start'), bytes(row, 'end')) },
   { title: 'Region', width: '5rem', align: 'right', by: row => row.region, cell: row => String(row.region) },
   { title: 'State', width: '7.5rem', by: row => SEVERITY.indexOf(row.state), cell: row => state(row.state) },
-  { title: 'Leader', width: '4.5rem', align: 'right', by: row => row.leader_store ?? 0, cell: row => row.leader_store ? `s${row.leader_store}` : '–' },
+  { title: 'Leader', width: '4.5rem', align: 'right', by: row => row.leader_store ?? 0, cell: row => row.leader_store ? `s${row.leader_store}${server(row.leader_store)}` : '–' },
   { title: 'Stores', width: '7rem', by: row => row.stores.join(' '), cell: row => row.stores.map(store => `s${store}`).join(' ') },
   { title: 'Size', width: '6rem', align: 'right', by: row => row.bytes, cell: row => row.uncounted ? 'unknown' : size(row.bytes) },
   { title: 'Keys', width: '6rem', align: 'right', by: row => row.keys, cell: row => row.uncounted ? 'unknown' : count(row.keys) },

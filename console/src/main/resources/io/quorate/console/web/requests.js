@@ -1,11 +1,12 @@
 // Tables of the stores' recent requests: percentiles and errors by operation, slow requests, clients, and memory.
 
+import { server } from './api.js';
 import { el } from './dom.js';
 import { amount, count, duration, size } from './format.js';
 import { nameOf } from './namespace.js';
 import { table } from './table.js';
 
-export const storeLink = id => el('a', { href: `#/stores/${id}` }, String(id));
+export const storeLink = id => el('a', { href: `#/stores/${id}` }, `${id}${server(id)}`);
 
 const STORE = { title: 'Store', align: 'right', cell: row => storeLink(row.store) };
 

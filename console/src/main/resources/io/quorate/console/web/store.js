@@ -1,17 +1,18 @@
 // One store: its state, its recent requests, and what the placement driver plans for it.
 
-import { get, poll } from './api.js';
+import { get, poll, server } from './api.js';
 import { el, fill } from './dom.js';
 import { count, duration, size } from './format.js';
 import { labels, storeState } from './overview.js';
 import { busiestClients, memoryHolders, operations, slowRequests } from './requests.js';
 
 function roundTrips(store) {
-  return Object.entries(store.round_trip_micros ?? {}).map(([to, micros]) => `${(micros / 1000).toFixed(1)} ms to store ${to}`).join(', ');
+  return Object.entries(store.round_trip_micros ?? {}).map(([to, micros]) => `${(micros / 1000).toFixed(1)} ms to store ${to}${server(to)}`).join(', ');
 }
 
 function facts(store) {
   return [
+    store.name && ['Server', store.name],
     ['State', storeState(store)],
     ['Addresses', `clients ${store.clients}, stores ${store.peers}`],
     labels(store) && ['Labels', labels(store)],

@@ -1,5 +1,6 @@
 // The capacity of the cluster, and the data and load of each store over time.
 
+import { server } from './api.js';
 import { el, fill, svg } from './dom.js';
 import { amount, clock, size } from './format.js';
 
@@ -34,8 +35,8 @@ function changes(records) {
   return records.slice(1).flatMap((record, i) => {
     const [before, now] = [ids(records[i]), ids(record)];
     const words = [
-      ...[...now].filter(store => !before.has(store)).map(store => `store ${store} joined`),
-      ...[...before].filter(store => !now.has(store)).map(store => `store ${store} left`)];
+      ...[...now].filter(store => !before.has(store)).map(store => `store ${store}${server(store)} joined`),
+      ...[...before].filter(store => !now.has(store)).map(store => `store ${store}${server(store)} left`)];
     return words.length ? [{ time: record.time, text: words.join(', ') }] : [];
   });
 }
@@ -50,7 +51,7 @@ function chart({ title, of, show }, lines, marks, from, to) {
     marks.map(({ time, text }) => path({ class: 'mark', d: `M${x(time)} 0V${HEIGHT}` }, text)),
     [...lines].map(([id, points]) => path(
       { class: 'line', color: colour(id), d: `M${points.map(([time, store]) => `${x(time)} ${y(of(store))}`).join('L')}h0` },
-      `store ${id}: ${show(of(points.at(-1)[1]))} at ${clock(points.at(-1)[0])}`)));
+      `store ${id}${server(id)}: ${show(of(points.at(-1)[1]))} at ${clock(points.at(-1)[0])}`)));
   return el('figure', {}, el('figcaption', {}, title),
     el('div.plot', {}, el('div.values', {}, el('span.dim', {}, show(top)), el('span.dim', {}, '0')), plot),
     el('div.times.dim', {}, [from, (from + to) / 2, to].map(time => el('span', {}, clock(time)))));
@@ -67,7 +68,7 @@ export function history(all, from, to) {
   }));
   const marks = changes(records);
   const dash = id => svg('svg', { width: 16, height: 8 }, svg('path', { class: 'line', color: colour(id), d: 'M1 4h11' }));
-  const names = [...lines.keys()].map(id => el('span', {}, dash(id), `store ${id}`));
+  const names = [...lines.keys()].map(id => el('span', {}, dash(id), `store ${id}${server(id)}`));
   return [
     el('div.strip', {}, CHARTS.map(each => chart(each, lines, marks, from, to))),
     el('p.dim', {}, names, marks.map(({ time, text }) => el('span', {}, `│ ${clock(time)} ${text}`))),

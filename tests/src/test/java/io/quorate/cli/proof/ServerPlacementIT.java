@@ -38,12 +38,15 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,8 +63,8 @@ class ServerPlacementIT {
   @TempDir
   private Path directory;
 
-  private final int basePort = FreeBase.port();
-  private final Deque<AutoCloseable> running = new ArrayDeque<>();
+  private final int basePort = FreeBase.port(80);
+  private final Deque<AutoCloseable> running = new ConcurrentLinkedDeque<>();
   private MeterRegistry lastMetrics = new SimpleMeterRegistry();
   private long revision;
 
@@ -149,6 +152,75 @@ class ServerPlacementIT {
   }
 
   @Test
+  void aDrainedServerKeepsItsVoteUntilAnUnnamedOneJoinsAndIsReached() {
+    String single = "--replicas=1 --name=a --auto-compaction-retention=0";
+    ServerNode first = server("a", 10, single);
+    running.push(StoreNode.start(StoreConfig.defaults(
+        StoreAddresses.of(HostPort.parse(address(30)), HostPort.parse(address(31))),
+        Endpoint.parseList(address(11)),
+        directory.resolve("separate"))));
+    QuorateClient client = client(10);
+    write(client);
+    assertThat(command(10, "store drain a --wait")).contains("RETIRED", "a must stay running");
+
+    first.close();
+    CompletableFuture<ServerNode> onlyPd = CompletableFuture.supplyAsync(
+        () -> server("a", 10, single), work -> new Thread(work, "drained server").start());
+    write(client);
+    server("b", 20, "--join http://" + address(11));
+    assertThat(onlyPd).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("retired");
+    QuorateClient remaining = client(20);
+    write(remaining);
+    assertThat(command(20, "pd list")).contains("leader", "127.0.0.1-" + (basePort + 21));
+    assertThat(remaining.placement().stores().join().getReplication().getMaxReplicas())
+        .as("inherited")
+        .isOne();
+
+    ServerNode astray = server(
+        "c", 40, "--initial-advertise-peer-urls=http://" + address(49) + " --join " + address(21));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(readiness(astray))
+            .contains("no other server reaches this one at " + address(49)));
+    assertThat(command(20, "pd resize 2")).contains("must be 1, 3, 5 or 7");
+  }
+
+  @Test
+  void serversMoveTogetherAndShrinkAndGrowTheirGroup() {
+    startThree(10).parallelStream().forEach(ServerNode::close);
+    startThree(50);
+    QuorateClient client = client(50);
+    write(client);
+
+    assertThat(command(50, "pd remove m3")).doesNotContain("quorate:");
+    await().atMost(TIMEOUT).until(() -> command(50, "status").contains("quorate pd resize 3"));
+    assertThat(command(50, "pd resize 3")).contains("size of the PD group is 3");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> command(50, "status").contains("survives  1 further failure"));
+  }
+
+  /** Returns when they are ready. Their ports begin at the offset. */
+  private List<ServerNode> startThree(int offset) {
+    String members = IntStream.range(0, 3)
+        .mapToObj(i -> "m" + (i + 1) + "=http://" + address(offset + 10L * i + 1))
+        .collect(Collectors.joining(",", " --initial-cluster=", ""));
+    List<CompletableFuture<ServerNode>> starting = IntStream.range(0, 3)
+        .mapToObj(i -> CompletableFuture.supplyAsync(
+            () -> server("m" + (i + 1), offset + 10 * i, "--name=m" + (i + 1) + members),
+            work -> new Thread(work, "server " + i).start()))
+        .toList();
+    starting.forEach(each -> assertThat(each).succeedsWithin(TIMEOUT));
+    List<ServerNode> servers = starting.stream().map(CompletableFuture::join).toList();
+    servers.forEach(each -> await().atMost(TIMEOUT).until(() -> readiness(each).isEmpty()));
+    return servers;
+  }
+
+  private static String readiness(ServerNode server) {
+    return server.health().check(HealthQuestion.READY).join().problem(HealthQuestion.READY);
+  }
+
+  @Test
   void singleServerEnablesAuthenticationAndThenRequiresItsKey() {
     ServerNode single = server("a", 10, "");
     assertThat(callPeerPort()).isEqualTo(Status.Code.OK);
@@ -226,9 +298,10 @@ class ServerPlacementIT {
     String line =
         "--memory=512MiB --data-dir=%s --listen-client-urls=http://%s --listen-peer-urls=http://%s %s"
             .formatted(directory.resolve(data), address(offset), address(offset + 1L), options);
-    lastMetrics = new SimpleMeterRegistry();
-    ServerNode node = ServerNode.start(
-        ServerLines.parse(line, Map.of(), warning -> {}), lastMetrics, Supplier::get);
+    MeterRegistry metrics = new SimpleMeterRegistry();
+    lastMetrics = metrics;
+    ServerNode node =
+        ServerNode.start(ServerLines.parse(line, Map.of(), warning -> {}), metrics, Supplier::get);
     running.push(node);
     return node;
   }
