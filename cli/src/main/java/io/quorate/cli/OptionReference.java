@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.cli.server.ScheduleOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -136,7 +137,7 @@ final class OptionReference {
 
   /** The default, or else what kind of value belongs there. */
   private static String example(OptionSpec option) {
-    String value = defaultOf(option);
+    String value = ScheduleOptions.defaultOf(name(option)).orElse(defaultOf(option));
     if (!value.isEmpty()) {
       return value;
     }

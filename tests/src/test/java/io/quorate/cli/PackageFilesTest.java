@@ -65,6 +65,12 @@ class PackageFilesTest {
         .doesNotContain("${", "%%");
   }
 
+  @Test
+  void theConfigurationFileShowsTheDefaultsOfTheSchedulers() {
+    assertThat(PackageFiles.texts().get("conf/pd.properties"))
+        .contains("\n#max-merge-region-size=54MiB\n");
+  }
+
   /** Stands for a value where there is no default, such as HOST:PORT. */
   private static final Pattern PLACEHOLDER =
       Pattern.compile("#[a-z-]+=(\\p{Lu}[\\p{Lu}:,@=|…]*|true\\|false)");

@@ -6,6 +6,7 @@ import io.quorate.placement.schedule.Setting;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,6 +37,13 @@ public final class ScheduleOptions {
           .description((setting.description() + " Default: " + byDefault + ".").replace("%", "%%"))
           .build());
     }
+  }
+
+  /**
+   * Returns the default of a setting. Its option has none, so that it shows whether it was given.
+   */
+  public static Optional<String> defaultOf(String option) {
+    return Setting.named(option).map(Setting::byDefault);
   }
 
   /** Returns the values from the command line and the file. Other settings stay unset. */
