@@ -20,12 +20,12 @@ import org.w3c.dom.NodeList;
 final class ReleasedTests {
   private static final Pattern SUBJECT = Pattern.compile("io/quorate/(client|embedded|cli)/[\\w/]*(Test|IT)");
 
-  /** These check the sources, the costs or the memory of their own release, or they compare it with etcd. */
-  private static final Pattern OTHER_SUBJECT = Pattern.compile(".*/(LayersTest|cost/.*|differential/.*|access/.*|proof/(?!ManualPagesIT|BackupIT|BadInputIT).*)");
+  /** These check the sources, formats, costs or memory of their own release, or they compare it with etcd. */
+  private static final Pattern OTHER_SUBJECT = Pattern.compile(".*/(LayersTest|GoldenClusterIT|FeatureLevelIT|StoreMemoryIT|EtcdFuzzIT|cost/.*|differential/.*|access/.*|proof/(?!ManualPagesIT|BackupIT|BadInputIT).*)");
 
   /** Internal types with which tests run a command, or prepare a cluster. They assert nothing about them. */
   private static final Set<String> FIXTURES = Set.of(
-      "Quorate", "ExitCode", "ClusterHost", "ClusterLayout", "Futures", "Termination", "FreePorts", "Protocol", "Callers", "AuthError",
+      "Quorate", "ExitCode", "ClusterHost", "ClusterLayout", "ProcessHost", "MemoryBudget", "StoreAddresses", "SplitKeys", "Futures", "Termination", "FreePorts", "Protocol", "Callers", "AuthError",
       "CommitStep", "LockResolver", "StoreEngine", "RegionHost", "LeaseRecord", "NamespaceKeys", "WatchClient");
 
   private static final Pattern TYPE = Pattern.compile("io[/.]quorate(?:[/.][a-z]\\w*)*[/.][A-Z]\\w*");

@@ -20,6 +20,12 @@ class ConnectionHintsTest {
   }
 
   @Test
+  void librariesThatDoNotFitAreNamedAsTheCause() {
+    Status panic = Status.INTERNAL.withCause(new NoSuchMethodError("io.grpc.internal.Example"));
+    assertThat(ConnectionHints.explain(panic, false)).contains("io.grpc.internal", "grpc-bom");
+  }
+
+  @Test
   void aDefectOfTheChainIsNamed() {
     Exception defect = new CertificateChains.DefectException("certificate 'CN=ca' has expired");
     assertThat(explain(new IOException("handshake", defect), true)).contains("'CN=ca' has expired");
