@@ -93,7 +93,8 @@ class OptionUseTest {
     noClasses()
         .that()
         // Like the soaks, these start their own clusters.
-        .resideOutsideOfPackages("..cli.local", "..bench.duet", "..bench.network")
+        .resideOutsideOfPackages(
+            "..cli.local", "..bench.duet", "..bench.failover", "..bench.network")
         .and()
         .doNotBelongToAnyOf(ConnectionOptions.class)
         .should()
