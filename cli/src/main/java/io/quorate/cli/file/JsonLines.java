@@ -6,16 +6,19 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.quorate.cli.file.ReadOptions.Encoded;
 import io.quorate.cli.option.Output;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.model.Bytes;
 import io.quorate.model.RequestLimits;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +37,27 @@ final class JsonLines {
   private static final String HEX = "_hex";
   private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"1\"}";
 
+  /** Fields by which the exports of etcd and Consul are known, with what they have in Base64. */
+  private static final Map<String, Encoded> OF_EXPORTS = Map.of(
+      "create_revision", Encoded.ALL,
+      "mod_revision", Encoded.ALL,
+      "flags", Encoded.VALUES,
+      "Flags", Encoded.VALUES,
+      "LockIndex", Encoded.VALUES);
+
+  private static final String BASE64_ADVICE =
+      "add --base64 all for the kvs of etcd, --base64 values for an export of Consul, or --base64 none if the fields are plain text";
+
   /** A field that may be the key or the value. Its text is null unless it is a string. */
-  private record Field(String name, @Nullable String text) {}
+  private record Field(String name, @Nullable String text, boolean isNull) {}
 
   private final JsonParser parser;
   private final ReadOptions options;
   private final KeyFormat.Sink sink;
+
+  // Together they say that the file may be an export in Base64.
+  private boolean hasEncoded;
+  private boolean hasPlain;
 
   private JsonLines(JsonParser parser, ReadOptions options, KeyFormat.Sink sink) {
     this.parser = parser;
@@ -94,6 +112,10 @@ final class JsonLines {
         readObject();
       }
     }
+    if (hasEncoded && !hasPlain && options.base64().isEmpty() && !options.hex()) {
+      throw new IllegalArgumentException(
+          "the file looks like an export in Base64: " + BASE64_ADVICE);
+    }
   }
 
   private void readObject() throws IOException {
@@ -104,15 +126,18 @@ final class JsonLines {
     EtcdJson etcd = new EtcdJson(parser, sink);
     List<Field> candidates = new ArrayList<>(2);
     String other = null;
+    Encoded export = Encoded.NONE;
     for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
       boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
       if (names(name, options.keyColumn()) || names(name, options.valueColumn())) {
-        candidates.add(new Field(name, isText ? parser.getText() : null));
+        candidates.add(new Field(
+            name, isText ? parser.getText() : null, parser.hasToken(JsonToken.VALUE_NULL)));
         if (candidates.size() > MAX_CANDIDATES) {
           throw repeated(name);
         }
       } else {
         other = name;
+        export = OF_EXPORTS.getOrDefault(name, export);
         if (!(candidates.isEmpty() && etcd.offer(name)) && !options.choosesColumns()) {
           throw unknown(name);
         }
@@ -129,15 +154,50 @@ final class JsonLines {
     if (other != null && !options.choosesColumns()) {
       throw unknown(other);
     }
-    sink.accept(
-        bytes(candidates, options.keyColumn()), bytes(candidates, options.valueColumn()), line);
+    accept(candidates, export, line);
+  }
+
+  private void accept(List<Field> candidates, Encoded export, long line) throws IOException {
+    Encoded encoded = options.base64().orElse(Encoded.NONE);
+    Bytes key = bytes(candidates, options.keyColumn(), encoded == Encoded.ALL);
+    // For an empty value, etcd omits the field, and Consul's API writes null.
+    boolean isEmpty = export != Encoded.NONE
+        && candidates.stream()
+            .filter(field -> names(field.name(), options.valueColumn()))
+            .allMatch(Field::isNull);
+    if (isEmpty && encoded == Encoded.NONE) {
+      throw new IllegalArgumentException("field '" + options.valueColumn()
+          + "' is missing or null; only the exports that --base64 reads may omit a value");
+    }
+    Bytes value =
+        isEmpty ? Bytes.EMPTY : bytes(candidates, options.valueColumn(), encoded != Encoded.NONE);
+    if (export != Encoded.NONE && isBase64(value) && (export != Encoded.ALL || isBase64(key))) {
+      hasEncoded |= export == Encoded.ALL || !value.isEmpty();
+    } else {
+      hasPlain = true;
+    }
+    sink.accept(key, value, line);
+  }
+
+  private static boolean isBase64(Bytes text) {
+    return text.length() % 4 == 0 && fromBase64(text.toUtf8()).isPresent();
+  }
+
+  private static Optional<Bytes> fromBase64(String text) {
+    try {
+      return Optional.of(Bytes.wrap(Base64.getDecoder().decode(text)));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private static IllegalArgumentException unknown(String field) {
     return new IllegalArgumentException(
         "field '" + UnicodeText.excerpt(field)
             + "' is unknown; expected only a key and a value, such as " + EXAMPLE
-            + ". To import two fields and leave the others out, name them with --key-column and --value-column");
+            + (OF_EXPORTS.containsKey(field)
+                ? ". To leave the other fields out, " + BASE64_ADVICE
+                : ". To import two fields and leave the others out, name them with --key-column and --value-column; they are stored as they are written, unless you add --base64"));
   }
 
   private static IllegalArgumentException repeated(String field) {
@@ -148,7 +208,7 @@ final class JsonLines {
     return field.equalsIgnoreCase(column) || field.equalsIgnoreCase(column + HEX);
   }
 
-  private Bytes bytes(List<Field> candidates, String column) {
+  private Bytes bytes(List<Field> candidates, String column, boolean base64) {
     List<Field> found =
         candidates.stream().filter(field -> names(field.name(), column)).toList();
     if (found.size() > 1 && options.choosesColumns()) {
@@ -168,8 +228,13 @@ final class JsonLines {
     if (field.text() == null) {
       throw new IllegalArgumentException("field '" + field.name() + "' must be a string in quotes");
     }
-    return field.name().toLowerCase(Locale.ROOT).endsWith(HEX)
-        ? UnicodeText.fromHex(field.text())
+    if (field.name().toLowerCase(Locale.ROOT).endsWith(HEX)) {
+      return UnicodeText.fromHex(field.text());
+    }
+    return base64
+        ? fromBase64(field.text())
+            .orElseThrow(() -> new IllegalArgumentException(
+                "field '" + field.name() + "' is not in Base64: check --base64"))
         : options.decode(field.text());
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.cli.file;
 import io.quorate.model.Bytes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How a file is read.
@@ -14,13 +15,22 @@ import java.util.Map;
  * @param hex whether all keys and values are hexadecimal
  * @param choices what the user has said about the parts of a table; for the other parts the file
  *     must show it
+ * @param base64 which JSON fields are in Base64; empty if the user has not said so
  */
 public record ReadOptions(
     String keyColumn,
     String valueColumn,
     boolean choosesColumns,
     boolean hex,
-    Map<Part, Choice> choices) {
+    Map<Part, Choice> choices,
+    Optional<Encoded> base64) {
+  /** The fields that are in Base64. */
+  public enum Encoded {
+    ALL,
+    VALUES,
+    NONE
+  }
+
   /** The parts of a table that may be data or notation. */
   public enum Part {
     QUOTES,
@@ -42,7 +52,20 @@ public record ReadOptions(
       throw new IllegalArgumentException(
           "--key-column and --value-column need the name of a column");
     }
+    if (hex && base64.isPresent()) {
+      throw new IllegalArgumentException("--base64 cannot be used with --hex");
+    }
     choices = Map.copyOf(choices);
+  }
+
+  /** Creates options that say nothing about Base64. */
+  public ReadOptions(
+      String keyColumn,
+      String valueColumn,
+      boolean choosesColumns,
+      boolean hex,
+      Map<Part, Choice> choices) {
+    this(keyColumn, valueColumn, choosesColumns, hex, choices, Optional.empty());
   }
 
   boolean keeps(Part part) {
@@ -61,7 +84,7 @@ public record ReadOptions(
   ReadOptions assuming(Part part, Choice shown) {
     Map<Part, Choice> all = new HashMap<>(choices);
     all.putIfAbsent(part, shown);
-    return new ReadOptions(keyColumn, valueColumn, choosesColumns, hex, all);
+    return new ReadOptions(keyColumn, valueColumn, choosesColumns, hex, all, base64);
   }
 
   Bytes decode(String field) {

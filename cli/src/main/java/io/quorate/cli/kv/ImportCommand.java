@@ -71,6 +71,13 @@ public final class ImportCommand implements Callable<Integer> {
   private String valueColumn = "";
 
   @Option(
+      names = "--base64",
+      paramLabel = "WHAT",
+      description =
+          "The JSON fields that are in Base64: all, as in the kvs of etcd; values, as in Consul's export; or none. Default: none; a doubtful file is refused.")
+  private ReadOptions.@Nullable Encoded base64;
+
+  @Option(
       names = "--quotes",
       paramLabel = "WHAT",
       description =
@@ -154,6 +161,9 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--quotes, --blanks, --comments and --repeated-headers apply only to csv");
     }
+    if (base64 != null && files.stream().map(this::formatOf).anyMatch(KeyFormat.CSV::equals)) {
+      throw new IllegalArgumentException("--base64 applies only to jsonl");
+    }
     Imported done = cluster.withClient(client -> {
       try (BulkImport load = BulkImport.open(client, temporary)) {
         load.onExisting(existing);
@@ -188,9 +198,15 @@ public final class ImportCommand implements Callable<Integer> {
     choices.compute(Part.BLANKS, (part, none) -> blanks);
     choices.compute(Part.COMMENTS, (part, none) -> comments);
     choices.compute(Part.REPEATED_HEADERS, (part, none) -> repeatedHeaders);
-    boolean choosesColumns = Stream.of("--key-column", "--value-column")
+    boolean choosesColumns = Stream.of("--key-column", "--value-column", "--base64")
         .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
-    return new ReadOptions(keyColumn, valueColumn, choosesColumns, cluster.isHex(), choices);
+    return new ReadOptions(
+        keyColumn,
+        valueColumn,
+        choosesColumns,
+        cluster.isHex(),
+        choices,
+        Optional.ofNullable(base64));
   }
 
   private Imported run(BulkImport load, BulkImport.Options options) throws IOException {

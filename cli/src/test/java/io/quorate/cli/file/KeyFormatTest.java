@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,36 @@ class KeyFormatTest {
   private static Map<Bytes, Bytes> read(KeyFormat format, String text, Charset charset)
       throws IOException {
     return read(format, text.getBytes(charset), DEFAULT).keys;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "VALUES | [{'key':'a','flags':0,'value':'MQ=='},{'key':'b','flags':0,'value':''}]",
+        "VALUES | [{'LockIndex':0,'Key':'a','Flags':0,'Value':'MQ=='},{'Key':'b','Flags':0,'Value':null}]",
+        "ALL | {'key':'YQ==','create_revision':2,'version':1,'value':'MQ=='} {'key':'Yg==','mod_revision':3}"
+      })
+  void anExportInBase64IsNeverStoredAsText(ReadOptions.Encoded encoded, String export)
+      throws IOException {
+    String text = export.replace('\'', '"');
+    assertThatThrownBy(() -> read(KeyFormat.JSONL, text, DEFAULT))
+        .hasMessageContaining("--base64")
+        .hasMessageNotContaining("--key-column");
+    assertThatThrownBy(() -> read(KeyFormat.JSONL, text, NAMED)).hasMessageContaining("--base64");
+    ReadOptions advised =
+        new ReadOptions("key", "value", true, false, Map.of(), Optional.of(encoded));
+    assertThat(read(KeyFormat.JSONL, text, advised))
+        .isEqualTo(Map.of(utf8("a"), utf8("1"), utf8("b"), Bytes.EMPTY));
+  }
+
+  @Test
+  void keysWithRevisionsInPlainTextNeedNoWordOnBase64() throws IOException {
+    String text =
+        "{'key':'user','value':'true','mod_revision':2} {'key':'a','value':'1','mod_revision':3}";
+    assertThat(read(KeyFormat.JSONL, text.replace('\'', '"'), NAMED))
+        .isEqualTo(Map.of(utf8("user"), utf8("true"), utf8("a"), utf8("1")));
   }
 
   @ParameterizedTest
