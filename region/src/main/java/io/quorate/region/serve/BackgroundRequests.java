@@ -16,6 +16,9 @@ import java.util.function.Consumer;
  * on the region's mailbox.
  */
 final class BackgroundRequests {
+  /** Size of a page while clients are active. Their requests wait for the transfer of a page. */
+  private static final int SHARED_PAGE_BYTES = 128 << 10;
+
   /** Size of a page while the requests of clients wait. */
   private static final int SHORT_PAGE_BYTES = 32 << 10;
 
@@ -30,8 +33,8 @@ final class BackgroundRequests {
   }
 
   /**
-   * Passes the request on in its turn. While clients are active, has the sender of a write divide
-   * it. A scan runs beside them on another thread, and is shortened only if they wait.
+   * Passes the request on in its turn. While clients are active, shortens a scan, and has the
+   * sender of a write divide it.
    */
   void admit(
       RegionRequest request,
@@ -46,8 +49,9 @@ final class BackgroundRequests {
           Refusal.tooLarge("quorate: other clients are active; send the keys in small batches"));
       return;
     }
-    RegionRequest shortened =
-        message.hasRange() && slots.isQueueing() ? withShortPage(request) : request;
+    RegionRequest shortened = message.hasRange() && slots.isContended()
+        ? withPage(request, slots.isQueueing() ? SHORT_PAGE_BYTES : SHARED_PAGE_BYTES)
+        : request;
     slots.run(
         message.hasRange() ? Work.SCAN : Work.IMPORT,
         done -> next.accept(shortened, response -> {
@@ -56,12 +60,10 @@ final class BackgroundRequests {
         }));
   }
 
-  private static RegionRequest withShortPage(RegionRequest request) {
+  private static RegionRequest withPage(RegionRequest request, int bytes) {
     Request.Builder message = request.message().toBuilder();
     long wanted = message.getRange().getPageBytes();
-    message
-        .getRangeBuilder()
-        .setPageBytes(wanted == 0 ? SHORT_PAGE_BYTES : Math.min(wanted, SHORT_PAGE_BYTES));
+    message.getRangeBuilder().setPageBytes(wanted == 0 ? bytes : Math.min(wanted, bytes));
     return new RegionRequest(
         message.build(),
         request.user(),
