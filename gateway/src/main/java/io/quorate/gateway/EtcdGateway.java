@@ -94,6 +94,7 @@ public final class EtcdGateway implements AutoCloseable {
   private final HealthCheck health;
   private final EtcdPages pages;
   private final RequestMemory requestMemory;
+  private volatile Supplier<CompletableFuture<Void>> defragment = CompletableFuture::allOf;
 
   /** Builds and reads large responses. Each response has at most one task in the queue. */
   private final ExecutorService disk =
@@ -149,7 +150,15 @@ public final class EtcdGateway implements AutoCloseable {
             new LockService(headers, line),
             new ElectionService(client, headers, line, memory),
             new ClusterService(client, headers, context.tls() ? "https" : "http", namespace, known),
-            new MaintenanceService(client, headers, memory, known),
+            new MaintenanceService(
+                client,
+                headers,
+                memory,
+                known,
+                // The files belong to all namespaces.
+                () -> namespace == NamespaceKeys.DEFAULT
+                    ? defragment.get()
+                    : CompletableFuture.allOf()),
             new AuthService(client, headers, access),
             new HealthService(context.trouble()))
         .map(BindableService::bindService);
@@ -279,6 +288,15 @@ public final class EtcdGateway implements AutoCloseable {
    */
   public LastKnownCluster lastKnown() {
     return lastKnown;
+  }
+
+  /**
+   * Sets what a defragmentation does in a process with a store.
+   *
+   * @hidden
+   */
+  public void defragmentWith(Supplier<CompletableFuture<Void>> files) {
+    defragment = files;
   }
 
   /** Returns the namespaces as of the last response of PD's oracle. */

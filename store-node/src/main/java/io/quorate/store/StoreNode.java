@@ -439,6 +439,7 @@ public final class StoreNode implements AutoCloseable {
             memory),
         readiness::health);
     probe = gateway.health();
+    gateway.defragmentWith(engine::defragment);
     gateway.lastKnown().follow(this::stateWithoutLeader);
 
     parts.push(gateway);

@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * etcd's Maintenance service, as far as it applies to many Raft groups. Values of etcd's single
@@ -69,6 +70,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final ResponseHeaders headers;
   private final RequestMemory memory;
   private final LastKnownCluster lastKnown;
+  private final Supplier<CompletableFuture<Void>> defragment;
   private final Semaphore scans = new Semaphore(SCANS_MAX);
 
   public MaintenanceService(
@@ -76,6 +78,17 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       ResponseHeaders headers,
       RequestMemory memory,
       LastKnownCluster lastKnown) {
+    this(client, headers, memory, lastKnown, CompletableFuture::allOf);
+  }
+
+  /** @param defragment frees the space of removed versions in this process's store */
+  public MaintenanceService(
+      QuorateClient client,
+      ResponseHeaders headers,
+      RequestMemory memory,
+      LastKnownCluster lastKnown,
+      Supplier<CompletableFuture<Void>> defragment) {
+    this.defragment = defragment;
     this.lastKnown = lastKnown;
     this.memory = memory;
     this.client = client;
@@ -205,12 +218,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     .build()));
   }
 
-  /** Does nothing, since RocksDB frees space itself. */
+  /** Responds when the files are rewritten. That continues if the caller stops waiting. */
   @Override
   public void defragment(
       DefragmentRequest request, StreamObserver<DefragmentResponse> responseObserver) {
-    responseObserver.onNext(DefragmentResponse.getDefaultInstance());
-    responseObserver.onCompleted();
+    UnaryResponder.send(
+        responseObserver,
+        () -> defragment.get().thenApply(done -> DefragmentResponse.getDefaultInstance()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.failure.ClosedException;
@@ -15,7 +16,10 @@ import io.quorate.region.storage.RangeCompactor;
 import io.quorate.region.storage.SharedStore;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +53,10 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   private final TaskScheduler blobThread = new TaskScheduler("region-blobs");
 
   private final AtomicBoolean busy = new AtomicBoolean();
+
+  /** The defragmentation that has not started yet. All requests until its start share it. */
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<Void> waiting;
 
   CompactionHost(
       SharedStore store, RaftDatabase database, SpaceGate space, BackgroundBudget budget) {
@@ -89,6 +97,34 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   @Override
   public boolean isShortOfSpace() {
     return space.shortage().isPresent();
+  }
+
+  /** Rewrites all files once. The future completes when their space is free. */
+  synchronized CompletableFuture<Void> defragment() {
+    CompletableFuture<Void> done = waiting == null ? new CompletableFuture<>() : waiting;
+    if (waiting == null) {
+      if (!thread.offer(() -> defragment(done))) {
+        return CompletableFuture.failedFuture(new CancellationException("the store is stopping"));
+      }
+      waiting = done;
+    }
+    return done.copy();
+  }
+
+  private void defragment(CompletableFuture<Void> done) {
+    synchronized (this) {
+      waiting = null;
+    }
+    try {
+      LOG.info("defragmentation started");
+      compactor.compactAll();
+      LOG.info("defragmentation finished");
+      done.complete(null);
+    } catch (RuntimeException e) {
+      // Catch all exceptions: the caller waits for the outcome.
+      LOG.warn("defragmentation failed: cause={}", e.getMessage());
+      done.completeExceptionally(e);
+    }
   }
 
   private void flushIfNeeded() {

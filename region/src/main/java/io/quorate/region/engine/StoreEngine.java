@@ -588,6 +588,11 @@ public final class StoreEngine implements AutoCloseable {
     return history;
   }
 
+  /** Frees the space of all removed versions. Reads and writes continue meanwhile. */
+  public CompletableFuture<Void> defragment() {
+    return compactions.defragment();
+  }
+
   /** Stops the regions, the logs and the threads, and closes the database. */
   @Override
   public void close() {

@@ -137,6 +137,13 @@ public final class RangeCompactor {
     optional.forEach(this::compact);
   }
 
+  /** Rewrites all files of the regions without the removed entries. Blocks on disk I/O. */
+  public void compactAll() {
+    RegionColumnRanges.byKey(KeyRange.ALL).forEach(this::compact);
+    RegionColumnRanges.optional(store.database(), KeyRange.ALL).forEach(this::compact);
+    compact(RegionColumnRanges.changes(0, Long.MAX_VALUE));
+  }
+
   /**
    * Only deleted keys justify a rewrite of the heads, which hold the live data. Overwrites fill new
    * files, so RocksDB drops the replaced heads by itself. Each of these files overlaps all regions,
