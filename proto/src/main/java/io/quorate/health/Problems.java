@@ -6,6 +6,7 @@ import io.quorate.model.RangeSet;
 import io.quorate.model.ServerMembers;
 import io.quorate.model.StoreNames;
 import io.quorate.namespace.InboundCopies;
+import io.quorate.proto.BlockingBarrier;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberDisk;
@@ -65,6 +66,10 @@ final class Problems {
           "the keys have reached their quota, and writes are refused: delete keys, or raise the quota",
           "quorate namespace list");
     }
+    cluster
+        .getBlockingBarriersList()
+        .forEach(barrier ->
+            problems.addBarrier(barrier, cluster.getNamespace().getInfo().getId()));
     return problems.found.stream()
         .sorted(Comparator.comparing(Problem::severity))
         .toList();
@@ -85,6 +90,18 @@ final class Problems {
             + " are refused: wait for it, or end it if its command has stopped",
         InboundCopies.advice(copy),
         /* early= */ other));
+  }
+
+  /** The lack of space is a problem of its own, so this one changes no exit code. */
+  private void addBarrier(BlockingBarrier barrier, int own) {
+    found.add(new Problem(
+        Severity.WARNING,
+        "space is short, and the GC barrier of '" + barrier.getOwner()
+            + "' keeps the history since revision " + barrier.getRevision()
+            + ": start its owner again, or release the barrier and make a new copy",
+        "quorate safepoint release '" + barrier.getName().replace("'", "'\\''") + "'"
+            + (barrier.getNamespaceId() == own ? "" : " --namespace " + barrier.getNamespace()),
+        /* early= */ true));
   }
 
   /** A rebuilt PD knows only the regions that have had a leader since. */

@@ -38,6 +38,12 @@ public final class Protocol {
   /** Feature level from which a restore or a migration closes its namespace to other clients. */
   public static final int CLOSED_COPIES = 14;
 
+  /**
+   * Feature level from which the GC barrier of a restore or migration may lie below the compacted
+   * revision, and an unfinished one outlives a recovery of the cluster.
+   */
+  public static final int LASTING_COPIES = 15;
+
   /** Feature level from which a leader promotes and removes several peers in one joint change. */
   public static final int JOINT_CHANGES = 14;
 
@@ -209,6 +215,9 @@ public final class Protocol {
 
   /** Name of the GC barrier that a restore holds. Restored keys do not expire while it exists. */
   public static final String RESTORE_BARRIER = "restore";
+
+  /** Name of the GC barrier that a migration holds. */
+  public static final String MIGRATION_BARRIER = "migration";
 
   /** Maximum number of revisions in one request to PD's oracle. */
   public static final int MAX_REVISIONS_PER_REQUEST = 100_000;

@@ -67,6 +67,11 @@ public final class InboundCopies {
     return Stream.of(MIGRATING, RESTORING).filter(message::contains).findFirst();
   }
 
+  /** Returns the owner of the GC barrier of a migration or a restore. */
+  public static String barrierOwner(boolean migration) {
+    return migration ? "quorate migrate" : "quorate restore";
+  }
+
   /** Names the copy for operators. */
   public static String describe(InboundCopy copy) {
     return (copy.getMigration() ? "the migration" : "the restore")

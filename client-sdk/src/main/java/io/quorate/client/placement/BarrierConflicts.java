@@ -24,7 +24,7 @@ public final class BarrierConflicts {
   }
 
   public static boolean isMigration(String barrier) {
-    return isOf("migration", barrier);
+    return isOf(Protocol.MIGRATION_BARRIER, barrier);
   }
 
   /** Returns why the owner of a barrier with this name must not run beside the owners of these. */

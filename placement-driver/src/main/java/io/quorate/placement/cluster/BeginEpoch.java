@@ -47,10 +47,10 @@ public record BeginEpoch(long id, long restore, long lastRevision, int lostStore
         Math.max(lostStores, before.lostStores()),
         restored ? SkippedIds.lastNamespace(image.nextNamespace(), id) : before.lastNamespace());
     long authRevision = restored ? first : 0;
-    return ReplayResult.done(image
+    return ReplayResult.done(UnfinishedCopies.protect(image
         .inEpoch(epoch, image.lastStoreId() + (restored ? SkippedIds.STORES : 0))
         .withHistory(new History(new TreeMap<>(), image.history().times(), 0))
         .withAuth(image.auth().withRevisionAtLeast(authRevision))
-        .withNamespaces(image.namespaces().compacted(first, authRevision)));
+        .withNamespaces(image.namespaces().compacted(first, authRevision))));
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthImage;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
@@ -145,7 +146,11 @@ public record ClusterImage(
 
   /** Returns what the stores keep for a rebuild. It changes rarely. */
   public ClusterCounters counters() {
-    return ClusterCounters.newBuilder()
+    ClusterCounters.Builder counters = ClusterCounters.newBuilder();
+    if (featureLevel >= Protocol.LASTING_COPIES) {
+      counters.setCopies(UnfinishedCopies.of(this));
+    }
+    return counters
         .setEpoch(epoch.identity())
         .setLastStoreId(lastStoreId)
         .setLastId(lastId - lastId % (SkippedIds.REGIONS / 10))

@@ -8,7 +8,9 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.proto.InboundCopy;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -22,6 +24,7 @@ import java.util.stream.IntStream;
  * @param stores all stores that remain in the cluster
  * @param namespaces ids of the namespaces that may have a region, ascending
  * @param epoch the one that the cluster continues
+ * @param closed the unfinished restores and migrations, by the ids of their namespaces
  */
 public record RestoreCluster(
     long clusterId,
@@ -31,11 +34,26 @@ public record RestoreCluster(
     ClusterImage.Marks marks,
     List<StoreDescriptor> stores,
     List<Integer> namespaces,
-    Epoch epoch)
+    Epoch epoch,
+    Map<Integer, InboundCopy> closed)
     implements PlacementRecord {
   public RestoreCluster {
     stores = List.copyOf(stores);
     namespaces = List.copyOf(namespaces);
+    closed = Map.copyOf(closed);
+  }
+
+  /** Restores a cluster whose namespaces are all open. */
+  public RestoreCluster(
+      long clusterId,
+      long featureLevel,
+      long lastStoreId,
+      long lastId,
+      ClusterImage.Marks marks,
+      List<StoreDescriptor> stores,
+      List<Integer> namespaces,
+      Epoch epoch) {
+    this(clusterId, featureLevel, lastStoreId, lastId, marks, stores, namespaces, epoch, Map.of());
   }
 
   /** Restores a cluster in its first epoch, with all namespaces up to an id. */
@@ -94,7 +112,7 @@ public record RestoreCluster(
             image,
             ProposalResult.Reason.STALE,
             "the cluster already exists as " + Long.toHexString(image.clusterId()))
-        : ReplayResult.done(image.restored(this));
+        : ReplayResult.done(UnfinishedCopies.close(image.restored(this), closed));
   }
 
   /**

@@ -1,11 +1,15 @@
 package io.quorate.placement.cluster;
 
 import io.quorate.model.StoreDescriptor;
+import io.quorate.proto.InboundCopy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Encodes the body of {@link RestoreCluster}. Stateless. */
 final class RestoreCodec {
@@ -25,12 +29,17 @@ final class RestoreCodec {
       PlacementCodec.writeStore(out, store);
     }
     if (!restore.epoch().equals(Epoch.FIRST)
+        || !restore.closed().isEmpty()
         || restore.lastNamespace() != restore.namespaces().size()) {
       out.writeInt(restore.namespaces().size());
       for (int id : restore.namespaces()) {
         out.writeInt(id);
       }
       PlacementCodec.writeEpoch(out, restore.epoch());
+      for (Map.Entry<Integer, InboundCopy> closed : new TreeMap<>(restore.closed()).entrySet()) {
+        out.writeInt(closed.getKey());
+        closed.getValue().writeDelimitedTo(out);
+      }
     } else if (restore.lastNamespace() > 0) {
       out.writeInt(restore.lastNamespace());
     }
@@ -58,7 +67,11 @@ final class RestoreCodec {
       ids.add(in.readInt());
     }
     Epoch epoch = PlacementCodec.readEpoch(in);
+    Map<Integer, InboundCopy> closed = new HashMap<>();
+    while (in.available() > 0) {
+      closed.put(in.readInt(), InboundCopy.parseDelimitedFrom(in));
+    }
     return new RestoreCluster(
-        clusterId, featureLevel, lastStoreId, lastId, marks, stores, ids, epoch);
+        clusterId, featureLevel, lastStoreId, lastId, marks, stores, ids, epoch, closed);
   }
 }

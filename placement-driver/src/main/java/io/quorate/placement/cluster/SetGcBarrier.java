@@ -1,10 +1,14 @@
 package io.quorate.placement.cluster;
 
+import io.quorate.model.Protocol;
 import io.quorate.placement.history.GcBarrier;
 
 /**
  * Creates a GC barrier. Versions that are readable at or above the compacted revision were never
  * removed. So a barrier that is not below it protects complete data.
+ *
+ * <p>A restore or migration reads no history. Its barrier may lie lower, and then lowers PD's GC
+ * safe point. Regions without writes have none of their own yet, so they accept old versions.
  */
 public record SetGcBarrier(GcBarrier gcBarrier) implements PlacementRecord {
   @Override
@@ -35,7 +39,9 @@ public record SetGcBarrier(GcBarrier gcBarrier) implements PlacementRecord {
       return invalid(
           image, GcBarrier.MAX_BARRIERS + " GC barriers already exist: release one first");
     }
-    if (gcBarrier.revision() < image.marks().compacted()) {
+    boolean onlyStopsCollection =
+        gcBarrier.isOfInboundCopy() && image.featureLevel() >= Protocol.LASTING_COPIES;
+    if (gcBarrier.revision() < image.marks().compacted() && !onlyStopsCollection) {
       return ReplayResult.refused(
           image,
           ProposalResult.Reason.COMPACTED,

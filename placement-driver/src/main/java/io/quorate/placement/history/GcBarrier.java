@@ -32,6 +32,11 @@ public record GcBarrier(
     return name.split("@", 2)[0].equals(Protocol.RESTORE_BARRIER);
   }
 
+  /** Returns whether its owner writes old revisions: a restore or a migration. */
+  public boolean isOfInboundCopy() {
+    return isOfRestore(name) || name.split("@", 2)[0].equals(Protocol.MIGRATION_BARRIER);
+  }
+
   /** Estimates the heap that the barrier takes in PD. */
   public long heapBytes() {
     return OBJECT_BYTES + (long) Character.BYTES * (name.length() + owner.length());

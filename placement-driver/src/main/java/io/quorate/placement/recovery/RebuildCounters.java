@@ -6,12 +6,15 @@ import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.Epoch;
 import io.quorate.placement.cluster.RestoreCluster;
 import io.quorate.placement.cluster.SkippedIds;
+import io.quorate.proto.ClosedCopies;
 import io.quorate.proto.ClusterCounters;
 import io.quorate.proto.ClusterEpoch;
+import io.quorate.proto.InboundCopy;
 import io.quorate.proto.StoreStats;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -40,9 +43,10 @@ public record RebuildCounters(List<StoreStats> stores, List<KeyRange> ranges) {
         .max(Comparator.comparingLong(ClusterEpoch::getFirstRevision))
         .orElse(ClusterEpoch.getDefaultInstance());
     int assigned = (int) Math.max(last, greatest(ClusterCounters::getLastNamespace));
+    Map<Integer, InboundCopy> closed = closed();
     return new RestoreCluster(
         record.clusterId(),
-        Protocol.CLUSTER_EPOCHS,
+        closed.isEmpty() ? Protocol.CLUSTER_EPOCHS : Protocol.LASTING_COPIES,
         Math.max(
             record.lastStoreId(), greatest(ClusterCounters::getLastStoreId) + SkippedIds.STORES),
         Math.max(
@@ -52,7 +56,18 @@ public record RebuildCounters(List<StoreStats> stores, List<KeyRange> ranges) {
         record.marks(),
         record.stores(),
         namespacesUpTo(last),
-        new Epoch(epoch, 0, 0, holes ? SkippedIds.lastNamespace(assigned, random) : assigned));
+        new Epoch(epoch, 0, 0, holes ? SkippedIds.lastNamespace(assigned, random) : assigned),
+        closed);
+  }
+
+  /** A store that was down has missed the start or the end of a copy, so the newest one decides. */
+  private Map<Integer, InboundCopy> closed() {
+    return counters()
+        .map(ClusterCounters::getCopies)
+        .max(Comparator.comparingLong(ClosedCopies::getTermBase)
+            .thenComparingLong(ClosedCopies::getNamespacesVersion))
+        .map(ClosedCopies::getClosedMap)
+        .orElse(Map.of());
   }
 
   private Stream<ClusterCounters> counters() {

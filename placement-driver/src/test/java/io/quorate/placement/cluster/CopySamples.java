@@ -6,6 +6,7 @@ import io.quorate.proto.CopyChange;
 import io.quorate.proto.InboundCopy;
 import io.quorate.testing.GoldenSample;
 import java.util.List;
+import java.util.Map;
 
 /** The record and the snapshot of a namespace that a restore or migration has closed. */
 final class CopySamples {
@@ -26,7 +27,26 @@ final class CopySamples {
     AdministerRequest.Builder enable = AdministerRequest.newBuilder().setNonce(4);
     enable.getEnableBuilder();
     PlacementRecord record = new ChangeCopy(1, change.build(), enable.build());
+    PlacementRecord rebuild = new RestoreCluster(
+        1,
+        15,
+        3,
+        4,
+        new ClusterImage.Marks(7, 6, 5, 8),
+        List.of(),
+        List.of(1),
+        Epoch.FIRST,
+        Map.of(
+            0,
+            change.getNext(),
+            1,
+            change.getNext().toBuilder().setFirstRevision(9).build()));
     return List.of(
+        GoldenSample.of(
+            "restore-cluster-with-copies",
+            rebuild,
+            PlacementCodec::encode,
+            bytes -> PlacementCodec.decode(Bytes.wrap(bytes))),
         GoldenSample.of(
             "change-copy",
             record,

@@ -2,7 +2,9 @@ package io.quorate.placement.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.Protocol;
 import io.quorate.placement.history.GcBarrier;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HistoryRulesTest {
@@ -68,6 +70,19 @@ class HistoryRulesTest {
         .isEqualTo(ProposalResult.Reason.COMPACTED);
     assertThat(released.with(new SetGcBarrier(barrier("late", 60))).image().floor())
         .isEqualTo(40);
+  }
+
+  @Test
+  void onlyARestoreOrMigrationLowersTheSafePoint() {
+    ClusterImage old = AT_100.with(new Compact(50, 1)).image();
+    ClusterImage image = old.withFeatureLevel(Protocol.LASTING_COPIES);
+    for (String name : List.of("restore@1", "migration@1")) {
+      assertThat(image.with(new SetGcBarrier(barrier(name, 1))).image().floor()).isOne();
+      assertThat(reason(old.with(new SetGcBarrier(barrier(name, 1)))))
+          .isEqualTo(ProposalResult.Reason.COMPACTED);
+    }
+    assertThat(reason(image.with(new SetGcBarrier(barrier("backup-1@1", 1)))))
+        .isEqualTo(ProposalResult.Reason.COMPACTED);
   }
 
   @Test

@@ -7,10 +7,15 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.BeginEpoch;
+import io.quorate.placement.cluster.ChangeCopy;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.InitCluster;
 import io.quorate.placement.cluster.PlacementCodec;
+import io.quorate.placement.cluster.RaiseFeatureLevel;
 import io.quorate.placement.cluster.RestoreCluster;
+import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.CopyChange;
+import io.quorate.proto.InboundCopy;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceReport;
 import io.quorate.proto.StoreStats;
@@ -73,6 +78,45 @@ class RebuildCountersTest {
     assertThat(rebuilt(List.of(), store).nextNamespace()).isEqualTo(3);
     assertThat(rebuilt(List.of(NamespaceKeys.range(2)), store).nextNamespace())
         .isGreaterThan(1_000_000);
+  }
+
+  private static ClusterImage entering(ClusterImage image, InboundCopy.Phase phase) {
+    CopyChange.Builder change =
+        CopyChange.newBuilder().setExpected(image.namespaces().table().copy(0));
+    change.getNextBuilder().setRun(77).setSource("backup").setPhase(phase);
+    return image
+        .with(new ChangeCopy(0, change.build(), AdministerRequest.getDefaultInstance()))
+        .image();
+  }
+
+  @Test
+  void theNewestStoreSaysWhetherARestoreIsUnfinished() {
+    ClusterImage before =
+        first.with(new RaiseFeatureLevel(Protocol.LASTING_COPIES)).image();
+    ClusterImage closed = entering(before, InboundCopy.Phase.COPYING);
+    ClusterImage opened = entering(closed, InboundCopy.Phase.OPEN);
+
+    ClusterImage image = rebuilt(
+        List.of(),
+        holding(0).setCounters(before.counters()),
+        holding(0).setCounters(closed.counters()));
+    for (ClusterImage each :
+        List.of(image, image.with(new BeginEpoch(7, 0, 0, 1)).image())) {
+      InboundCopy copy = each.namespaces().table().copy(0);
+      assertThat(copy.getPhase()).isEqualTo(InboundCopy.Phase.COPYING);
+      assertThat(copy.getSource()).isEqualTo("backup");
+      assertThat(copy.getRun()).isNotEqualTo(77);
+      assertThat(each.floor()).isOne();
+    }
+
+    assertThat(rebuilt(
+                List.of(),
+                holding(0).setCounters(opened.counters()),
+                holding(0).setCounters(closed.counters()))
+            .namespaces()
+            .table()
+            .copy(0))
+        .isEqualTo(InboundCopy.getDefaultInstance());
   }
 
   @Test

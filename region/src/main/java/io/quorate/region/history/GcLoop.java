@@ -145,9 +145,14 @@ public final class GcLoop implements AutoCloseable {
         .every(() -> limits.tick().multipliedBy(isIdle() ? IDLE_TICK_FACTOR : 1));
   }
 
-  /** Raises PD's GC safe point. It never decreases. Thread-safe. */
+  /**
+   * Sets PD's GC safe point; 0 if PD does not know it. The barrier of a restore can lower it, which
+   * stops the regions where they are. Thread-safe.
+   */
   public void target(long revision) {
-    target.accumulateAndGet(revision, Math::max);
+    if (revision > 0) {
+      target.set(revision);
+    }
   }
 
   /**
@@ -383,8 +388,11 @@ public final class GcLoop implements AutoCloseable {
         uncleaned++;
       }
     }
-    long settled = reached.getOrDefault(NamespaceKeys.DEFAULT, progress.settled());
-    namespacesSettled.forEach(reached::putIfAbsent);
+    long settled = reached.getOrDefault(
+        NamespaceKeys.DEFAULT,
+        Math.min(progress.settled(), targets.getOrDefault(NamespaceKeys.DEFAULT, 0L)));
+    namespacesSettled.forEach(
+        (id, before) -> reached.putIfAbsent(id, Math.min(before, targets.getOrDefault(id, 0L))));
     reached.keySet().retainAll(namespaceTargets.keySet());
     namespacesSettled = reached;
     progress = new CleaningProgress(settled, behind, uncleaned, smallest, smallestRegion, removed);

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster's epoch and last ids in a store's directory, for a rebuild of PD. Every store
- * has them, so a failed read or write does not stop this one. Owner: {@code StoreNode}.
+ * Keeps the cluster's epoch, last ids and closed namespaces in a store's directory, for a rebuild
+ * of PD. Every store has them, so a failed read or write does not stop this one. Owner:
+ * {@code StoreNode}.
  */
 public final class ClusterCountersStore {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterCountersStore.class);
@@ -39,12 +40,22 @@ public final class ClusterCountersStore {
 
   /** Returns whether the response has new counters. Thread-safe; never blocks. */
   public boolean onHeartbeat(HeartbeatResponse response) {
-    Optional<ClusterCounters> reported = Optional.of(response.getCounters());
-    boolean changed = response.hasCounters() && !reported.equals(newest);
+    ClusterCounters reported = response.getCounters();
+    boolean changed = response.hasCounters()
+        && !newest.map(ClusterCountersStore::content).equals(Optional.of(content(reported)));
     if (changed) {
-      newest = reported;
+      newest = Optional.of(reported);
     }
     return changed;
+  }
+
+  /** The version rises with each compaction of a namespace, which is not worth a write. */
+  private static ClusterCounters content(ClusterCounters counters) {
+    return counters.hasCopies()
+        ? counters.toBuilder()
+            .setCopies(counters.getCopies().toBuilder().clearNamespacesVersion())
+            .build()
+        : counters;
   }
 
   /** Stores new counters, and adds them to a heartbeat. Blocks on disk I/O. */

@@ -2,6 +2,7 @@ package io.quorate.placement.node.admin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.namespace.NamespaceKeys;
@@ -121,8 +122,9 @@ public final class HistoryHost {
   }
 
   /**
-   * Limits a compaction of {@code default} by its own writes. Stores report its size only in a
-   * cluster with namespaces, and older ones not even there.
+   * Limits a compaction of {@code default} by its own writes. Without versions it is not compacted,
+   * so that a restore can write old ones. Stores measure it exactly only in a cluster with
+   * namespaces, and older ones not even there.
    */
   @GuardedBy("this")
   private Optional<RetentionTracker.Due> byOwnWrites(
@@ -132,10 +134,18 @@ public final class HistoryHost {
     }
     boolean isMeasured =
         table.lastId() > 0 && group.image().featureLevel() >= Protocol.NAMESPACE_ISOLATION;
+    if (!isMeasured && !hasData()) {
+      return Optional.empty();
+    }
     long to = isMeasured
         ? namespaces.compactTo(table.find(NamespaceKeys.DEFAULT).orElseThrow(), compaction.to())
         : namespaces.keepingWrites(NamespaceKeys.DEFAULT, compaction.to());
     return to > compacted ? Optional.of(new RetentionTracker.Compaction(to)) : Optional.empty();
+  }
+
+  private boolean hasData() {
+    return group.registry().regions(KeyRange.ALL, Integer.MAX_VALUE).stream()
+        .anyMatch(region -> region.approximateBytes() > 0 || region.approximateKeys() > 0);
   }
 
   private static PlacementRecord record(RetentionTracker.Due due) {

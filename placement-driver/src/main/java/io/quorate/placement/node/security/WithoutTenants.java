@@ -29,6 +29,7 @@ final class WithoutTenants<Q, A> extends SimpleForwardingServerCall<Q, A> {
         .filter(info -> info.getId() == listing.getNamespace().getInfo().getId())
         .toList();
     listing.clearClosedNamespaces().addAllClosedNamespaces(own);
+    listing.clearBlockingBarriers();
     super.sendMessage((A) listing.build());
   }
 }

@@ -9,19 +9,25 @@ import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceSizes;
 import io.quorate.namespace.Selection;
+import io.quorate.placement.cluster.ClusterImage;
+import io.quorate.placement.history.GcBarrier;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.HealthHost;
+import io.quorate.proto.BlockingBarrier;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.LookupRegionsRequest;
 import io.quorate.proto.LookupRegionsResponse;
 import io.quorate.proto.MemberDisk;
+import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.StoreHistory;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The regions and stores as the clients of one namespace see them. Created for one call.
@@ -112,6 +118,37 @@ final class NamespaceView {
             .setId(info.getId())
             .setName(info.getName())
             .setCopy(info.getCopy()));
+    addBlockingBarriers(
+        stores.stream().map(StoreStatus::getStats).anyMatch(NamespaceView::isShortOfSpace),
+        response);
+  }
+
+  private void addBlockingBarriers(boolean diskIsShort, ListStoresResponse.Builder response) {
+    ClusterImage image = group.image();
+    image.namespaces().table().all().stream()
+        .filter(info -> isDefault() || info.getId() == keys.namespace())
+        .filter(info -> diskIsShort || info.getNoSpace())
+        .flatMap(info -> blockingBarrier(info, image.in(info.getId())).stream())
+        .forEach(response::addBlockingBarriers);
+  }
+
+  /** A copy that has not finished is reported as such. Its barrier must not be released. */
+  private static Optional<BlockingBarrier> blockingBarrier(NamespaceInfo info, ClusterImage own) {
+    return own.history().gcBarriers().values().stream()
+        .filter(barrier -> barrier.revision() < own.marks().compacted())
+        .filter(barrier -> !barrier.isOfInboundCopy() || !InboundCopies.isClosed(info.getCopy()))
+        .min(Comparator.comparingLong(GcBarrier::revision))
+        .map(barrier -> BlockingBarrier.newBuilder()
+            .setNamespaceId(info.getId())
+            .setNamespace(info.getName())
+            .setName(barrier.name())
+            .setOwner(barrier.owner())
+            .setRevision(barrier.revision())
+            .build());
+  }
+
+  private static boolean isShortOfSpace(StoreStats stats) {
+    return stats.getOutOfSpace() || stats.getAvailableBytes() < 2 * stats.getReserveBytes();
   }
 
   private StoreStats.Builder visible(StoreStats stats) {
