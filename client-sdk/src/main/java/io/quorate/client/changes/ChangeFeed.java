@@ -152,18 +152,19 @@ public final class ChangeFeed implements ChangeSource {
 
   /**
    * The stores serve a feed below the compacted revision, and so across the start of an epoch. Only
-   * a gap in the revisions can hide that start.
+   * a gap in the revisions can hide that start, or a copy, whose pages all have one revision.
    *
    * @return false if PD has not responded in time
    * @throws RefusedException if a recovery has discarded history since the position
    */
   private boolean isInSameEpoch(Checkpoint next, long deadlineNanos) throws InterruptedException {
-    if (next.revision() - position.revision() < ClusterEpochs.REVISION_GAP / 2) {
+    boolean endsCopy = !position.isCopied() && next.isCopied();
+    if (!endsCopy && next.revision() - position.revision() < ClusterEpochs.REVISION_GAP / 2) {
       return true;
     }
     OracleClient oracle = client.base().placement().oracle();
     try {
-      if (oracle.newestKnown().revision() < next.revision()) {
+      if (endsCopy || oracle.newestKnown().revision() < next.revision()) {
         oracle.current().get(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
       }
     } catch (TimeoutException e) {

@@ -174,10 +174,12 @@ public final class BarrierKeeper implements AutoCloseable {
 
   private void renew() {
     try {
-      history.renew(held.name()).join();
-      move();
+      renewOrReplace();
       while (!replaced.isEmpty()) {
-        history.release(replaced.element()).join();
+        // The barrier may have moved to a revision that an earlier process was holding.
+        if (!replaced.element().equals(held.name())) {
+          history.release(replaced.element()).join();
+        }
         replaced.remove();
       }
     } catch (CompletionException e) {
@@ -191,6 +193,29 @@ public final class BarrierKeeper implements AutoCloseable {
       if (!Thread.currentThread().isInterrupted()) {
         failures.failed("barrier=" + held.name() + " cause=" + e.getCause());
       }
+    }
+  }
+
+  private void renewOrReplace() {
+    Held before = held;
+    try {
+      history.renew(before.name()).join();
+      move();
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof PlacementException refused
+          && refused.code() == PlacementError.Code.STALE)) {
+        throw e;
+      }
+      // A process that this one has succeeded may have moved the barrier that both were holding.
+      move();
+      if (held.equals(before)) {
+        throw e;
+      }
+      lost = null;
+      history.show().join().getBarriersList().stream()
+          .filter(other -> other.getName().startsWith(name + "@"))
+          .filter(other -> other.getRevision() < held.revision())
+          .forEach(other -> replaced.add(other.getName()));
     }
   }
 
@@ -213,6 +238,16 @@ public final class BarrierKeeper implements AutoCloseable {
         }
       }
     }
+  }
+
+  /**
+   * Renews the barrier now. Blocks.
+   *
+   * @throws CompletionException with a {@link PlacementException} of code {@code STALE} if the
+   *     barrier no longer exists
+   */
+  public void confirm() {
+    history.renew(held.name()).join();
   }
 
   /** Returns why the barrier was lost; empty as long as it is held. */

@@ -2,6 +2,7 @@ package io.quorate.gateway.maintenance;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
@@ -37,10 +38,7 @@ import org.jspecify.annotations.Nullable;
  * call. Runs one step at a time, on the SDK's callback threads or the transport's.
  */
 final class SnapshotStream {
-  /**
-   * If the client reads nothing for this time, the barrier expires, and a compaction can end the
-   * snapshot.
-   */
+  /** If the client reads nothing for this time, the barrier expires, and the snapshot fails. */
   private static final Duration BARRIER_TTL = Duration.ofMinutes(5);
 
   private static final Duration RENEW_EVERY = Duration.ofMinutes(1);
@@ -150,7 +148,7 @@ final class SnapshotStream {
         ahead = reader.next(Priority.BACKGROUND);
         add(page);
       } else {
-        finish();
+        confirm();
       }
     });
   }
@@ -189,6 +187,20 @@ final class SnapshotStream {
           .setBlob(blob)
           .build());
     }
+  }
+
+  /** A recovery that loses data deletes the barrier. The pages are then of two histories. */
+  private void confirm() {
+    Futures.onComplete(history.renew(barrier), (revision, failure) -> {
+      if (failure == null) {
+        finish();
+      } else {
+        fail(Status.ABORTED
+            .withDescription("quorate: the GC barrier of the snapshot was lost; save it again: "
+                + Futures.cause(failure).getMessage())
+            .asRuntimeException());
+      }
+    });
   }
 
   private void finish() {
