@@ -16,6 +16,7 @@ public final class Archive {
   private Duration keepHistory = Duration.ofHours(6);
   private int parallel = 4;
   private long bytesPerSecond;
+  private int takeOver;
   private ProgressListener listener = new ProgressListener() {};
 
   private Archive(KvClient client, FileStorage target) {
@@ -64,6 +65,15 @@ public final class Archive {
     return this;
   }
 
+  /**
+   * Continues the archive although this cluster does not descend from the one that writes it. It
+   * has an effect only while the given timeline is the newest. Default: 0, none.
+   */
+  public Archive takeOverTimeline(int timeline) {
+    this.takeOver = timeline;
+    return this;
+  }
+
   /** Sets the receiver of the progress. Default: none. */
   public Archive listener(ProgressListener listener) {
     this.listener = listener;
@@ -76,7 +86,8 @@ public final class Archive {
             client,
             new ArchiveLoop.Settings(
                 target, name, baseEvery, keep, keepHistory, parallel, bytesPerSecond),
-            listener)
+            listener,
+            takeOver)
         .run();
   }
 }

@@ -122,6 +122,15 @@ public final class Restore {
   }
 
   /**
+   * Throws what {@link #run} would throw before it closes a new cluster. Changes nothing.
+   *
+   * @hidden
+   */
+  public void check() {
+    new RestoreLoop(target.base(), source, options(), listener).check();
+  }
+
+  /**
    * Restores the keys with a prefix into a cluster that is in use. They get new revisions.
    *
    * @param into replaces the prefix; keys under another name do not expire

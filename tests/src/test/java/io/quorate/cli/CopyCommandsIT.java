@@ -143,9 +143,8 @@ class CopyCommandsIT {
       Path backup = directory.resolve("backup-of-others");
       on(cluster, "backup", backup).ok();
       assertThat(on(target, "restore", backup).exitCode).isEqualTo(ExitCode.REFUSED);
-      // Its final count finds the two other keys.
       Ended restore = on(target, "restore", backup, "--resume");
-      assertThat(restore.exitCode).as(restore.err).isEqualTo(ExitCode.PARTIAL);
+      assertThat(restore.exitCode).as(restore.err).isEqualTo(ExitCode.REFUSED);
     }
   }
 

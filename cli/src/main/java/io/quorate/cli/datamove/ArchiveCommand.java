@@ -77,6 +77,13 @@ public final class ArchiveCommand implements Callable<Integer> {
       description = "Archive every namespace, also later ones, into a folder NAME-ID.")
   private boolean all;
 
+  @Option(
+      names = "--take-over-timeline",
+      paramLabel = "N",
+      description =
+          "Continue the archive although this cluster does not descend from the one that writes its newest timeline, N. It has no effect once another timeline is the newest.")
+  private int takeOver;
+
   @Mixin
   private TransferOptions transfer = new TransferOptions();
 
@@ -97,32 +104,32 @@ public final class ArchiveCommand implements Callable<Integer> {
     int parallel = transfer.parallel();
     if (all) {
       return cluster.forAllNamespaces(operator -> {
+        NamespaceArchives list = new NamespaceArchives(target);
         EachNamespace archives = new EachNamespace(
             operator,
             err::println,
             (namespace, client, lines) ->
-                archive(client, target.folder(EachNamespace.label(namespace)), parallel, lines));
-        new NamespaceArchives(target).run(operator, archives, err::println);
+                archive(client, list.folderOf(namespace), parallel, lines).run());
+        list.run(operator, archives, takeOver, err::println);
       });
     }
     return cluster.withClient(client -> {
       cluster.requireNamespaceChosen(client, "or add --all-namespaces");
-      archive(client, target, parallel, err::println);
+      archive(client, target, parallel, err::println).takeOverTimeline(takeOver).run();
       return ExitCode.OK;
     });
   }
 
-  private void archive(
+  private Archive archive(
       QuorateClient client, FileStorage target, int parallel, Consumer<String> lines) {
-    Archive.of(client, target)
+    return Archive.of(client, target)
         .name(name)
         .baseEvery(baseEvery)
         .keep(keep)
         .keepHistory(keepHistory)
         .parallel(parallel)
         .bytesPerSecond(transfer.rate())
-        .listener(ProgressListener.ofLines(lines))
-        .run();
+        .listener(ProgressListener.ofLines(lines));
   }
 
   /** {@code quorate archive verify}. */

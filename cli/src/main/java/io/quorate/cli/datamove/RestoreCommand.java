@@ -18,11 +18,13 @@ import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
 import io.quorate.namespace.InboundCopies;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.InboundCopy;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -81,6 +83,13 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "The last revision of an archive at this time, for example 2026-03-01T12:30:00Z, by the clock of the archiving host.")
   private @Nullable Instant time;
+
+  @Option(
+      names = "--timeline",
+      paramLabel = "N",
+      description =
+          "Restore from an earlier cluster of the archive, including its changes after a successor branched off. Default: the newest.")
+  private int timeline;
 
   @Option(
       names = "--prefix",
@@ -175,9 +184,9 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private int restoreAll(int parallel) {
-    if (replace || prefix != null) {
+    if (replace || prefix != null || timeline != 0) {
       throw new IllegalArgumentException(
-          "--all-namespaces cannot be used with --replace or --prefix");
+          "--all-namespaces cannot be used with --replace or --prefix, nor with --timeline");
     }
     FileStorage place = from.allNamespaces()
         .orElseThrow(() ->
@@ -193,11 +202,16 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private Copies<Restore.Result> restoreBackups(FileStorage place, int parallel) {
     requireNoPointInTime();
-    return cluster.withOperator(client -> new NamespaceCopies(client)
-        .restoreAll(
-            place,
-            (target, folder) -> prepare(trusted(BackupStore.open(folder), client), target, parallel)
-                .run()));
+    return cluster.withOperator(client -> {
+      prepare(BackupStore.open(place.folder(NamespaceKeys.DEFAULT_NAME)), client, parallel)
+          .check();
+      return new NamespaceCopies(client)
+          .restoreAll(
+              place,
+              (target, folder) -> prepare(
+                      trusted(BackupStore.open(folder), client), target, parallel)
+                  .run());
+    });
   }
 
   private Copies<Restore.Result> restoreArchives(FileStorage place, int parallel) {
@@ -209,17 +223,25 @@ public final class RestoreCommand implements Callable<Integer> {
     NamespaceArchives.AtRevision found = archives.at(to, err::println);
     Map<String, Archived> selected = found.restorable();
     err.println("restoring revision " + to);
-    Copies<Restore.Result> each = cluster.withOperator(client -> new NamespaceCopies(client)
-        .restoreAll(
-            selected.values().stream().map(Archived::namespace).toList(), (target, name) -> {
-              FileStorage folder =
-                  place.folder(Objects.requireNonNull(selected.get(name)).folder());
-              try (BackupSource source = ArchiveSource.at(folder, to)) {
-                return prepare(trusted(source, client), target, parallel).run();
-              }
-            }));
-    each.leftOut().putAll(found.lacking());
-    return each;
+    Function<String, BackupSource> open = name ->
+        ArchiveSource.at(place.folder(Objects.requireNonNull(selected.get(name)).folder()), to);
+    List<NamespaceCopies.Listed> listed =
+        selected.values().stream().map(Archived::namespace).toList();
+    try (BackupSource ofDefault = open.apply(NamespaceKeys.DEFAULT_NAME)) {
+      Copies<Restore.Result> each = cluster.withOperator(client -> {
+        prepare(ofDefault, client, parallel).check();
+        return new NamespaceCopies(client).restoreAll(listed, (target, name) -> {
+          if (name.equals(NamespaceKeys.DEFAULT_NAME)) {
+            return prepare(trusted(ofDefault, client), target, parallel).run();
+          }
+          try (BackupSource source = open.apply(name)) {
+            return prepare(trusted(source, client), target, parallel).run();
+          }
+        });
+      });
+      each.leftOut().putAll(found.lacking());
+      return each;
+    }
   }
 
   /** Raises the revisions as the operator, for whom the limit of a tenant's files does not hold. */
@@ -246,7 +268,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private BackupSource openArchive(FileStorage archive) {
     requireValidPointInTime();
     BackupSource source = ArchiveSource.at(
-        archive, time == null ? revision : ArchiveSource.revisionAt(archive, time));
+        archive,
+        time == null ? revision : ArchiveSource.revisionAt(archive, time, timeline),
+        timeline);
     spec.commandLine()
         .getErr()
         .println("restoring revision " + source.manifest().revision());
@@ -254,6 +278,9 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void requireNoPointInTime() {
+    if (timeline != 0) {
+      throw new IllegalArgumentException("--timeline needs an archive; " + from + " is none");
+    }
     if (revision != 0 || time != null) {
       throw new IllegalArgumentException(
           "--to-revision and --to-time need an archive; " + from + " is none");
@@ -297,7 +324,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     Function<QuorateClient, Restore.Result> restore =
         client -> prepare(source, client, parallel).run();
-    Restore.Result restored = replace
+    Restore.Result restored = replace && !isReplaced(source)
         ? cluster.withOperator(client -> new NamespaceCopies(client)
             .replace(cluster.namespace(), resume || discard, withoutAuth, restore))
         : cluster.withNewNamespace(restore);
@@ -307,6 +334,13 @@ public final class RestoreCommand implements Callable<Integer> {
     json.put("leases", restored.leases());
     output.print(json, out -> out.println(text(restored)));
     return ExitCode.OK;
+  }
+
+  /** Returns whether the run that is resumed has already put its namespace in place. */
+  private boolean isReplaced(BackupSource source) {
+    return resume
+        && cluster.withOperator(client ->
+            new NamespaceCopies(client).isReplaced(cluster.namespace(), source.manifest()));
   }
 
   private static String text(Restore.Result restored) {

@@ -103,6 +103,31 @@ public final class BackupBlock {
     }
   }
 
+  /**
+   * Returns whether a whole valid block with keys starts at a position. Other bytes are mostly
+   * rejected by their lengths, without a checksum.
+   */
+  public static boolean startsAt(byte[] bytes, int position, int limit) {
+    ByteBuffer in = ByteBuffer.wrap(bytes, 0, limit);
+    if (in.limit() - position < FRAME_BYTES) {
+      return false;
+    }
+    long at = position + 4L;
+    long end = at + in.getInt(position);
+    if (end <= at || end + 4 > in.limit()) {
+      return false;
+    }
+    while (at < end) {
+      int head = in.getInt((int) at);
+      at += 4L + (head & ~WITH_TTL);
+      if (at >= end) {
+        return false;
+      }
+      at += 4L + Integer.toUnsignedLong(in.getInt((int) at)) + ((head & WITH_TTL) == 0 ? 32 : 40);
+    }
+    return at == end && in.getInt((int) end) == Checksums.of(bytes, position, (int) end);
+  }
+
   private static Bytes bytes(ByteBuffer in, int length) {
     byte[] taken = new byte[Math.min(length, in.remaining())];
     in.get(taken);

@@ -27,35 +27,43 @@ public final class ArchiveCheck {
 
   /** Throws {@link BackupException} at the first corrupt file. */
   public static Result run(FileStorage storage) {
-    ArchiveStore store = new ArchiveStore(storage);
-    List<Base> bases = store.bases();
-    for (Base base : bases) {
-      BackupCheck.run(BackupStore.open(base.folder()));
+    ArchiveView view = ArchiveView.of(storage);
+    int bases = 0;
+    long changes = 0;
+    for (ArchiveView.Part part : view.parts()) {
+      // The archive needs the record to continue.
+      var unused = new TimelineHistory(storage).find(part.number());
+      changes += check(part);
+      bases += part.bases().size();
     }
-    AuthFiles auth = new AuthFiles(storage);
-    auth.revisions().forEach(auth::read);
+    if (bases == 0 && view.parts().stream().allMatch(part -> part.files().isEmpty())) {
+      throw new BackupException(storage + " contains no archive");
+    }
+    return new Result(
+        view.restorable().stream()
+            .map(span -> new Range(span.from(), span.to()))
+            .toList(),
+        bases,
+        changes,
+        view.isComplete());
+  }
+
+  /** Returns the number of changes. */
+  private static long check(ArchiveView.Part part) {
+    for (Base base : part.bases()) {
+      base.read(() -> BackupCheck.run(BackupStore.open(base.folder())));
+    }
+    AuthFiles auth = new AuthFiles(part.store().storage());
+    auth.revisions().headSet(part.end(), true).forEach(auth::read);
     long[] changes = {0};
-    List<ChangeFile> files = store.readableChanges();
-    for (ChangeFile file : files) {
-      store
+    for (ChangeFile file : part.files()) {
+      part.store()
           .reader()
           .read(
               file,
               records ->
                   changes[0] += records.stream().filter(ArchiveRecord::isChange).count());
     }
-    if (bases.isEmpty() && files.isEmpty()) {
-      throw new BackupException(storage + " contains no archive");
-    }
-    Timeline timeline = new Timeline(
-        bases.stream().map(Base::revision).toList(),
-        files.stream().map(ChangeFile::span).toList());
-    return new Result(
-        timeline.restorable().stream()
-            .map(span -> new Range(span.from(), span.to()))
-            .toList(),
-        bases.size(),
-        changes[0],
-        !bases.isEmpty() && !timeline.hasLooseEnd());
+    return changes[0];
   }
 }

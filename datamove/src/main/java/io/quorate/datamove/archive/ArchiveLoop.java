@@ -13,6 +13,7 @@ import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.datamove.transfer.Retries;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.io.IOException;
@@ -35,6 +36,7 @@ public final class ArchiveLoop {
   private final Settings settings;
   private final ProgressListener listener;
   private final Consumer<String> progress;
+  private final int takeOver;
 
   /**
    * Settings of an archive.
@@ -63,6 +65,17 @@ public final class ArchiveLoop {
 
   /** Same, with typed progress, for the keys of any client. */
   public ArchiveLoop(KvClient client, Settings settings, ProgressListener listener) {
+    this(client, settings, listener, 0);
+  }
+
+  /**
+   * Same, for a cluster that need not descend from the archived one.
+   *
+   * @param takeOver the newest timeline, which this cluster ends; 0: none
+   * @hidden
+   */
+  public ArchiveLoop(KvClient client, Settings settings, ProgressListener listener, int takeOver) {
+    this.takeOver = takeOver;
     this.client = client;
     this.settings = settings;
     this.listener = listener;
@@ -74,13 +87,35 @@ public final class ArchiveLoop {
    * unless it has been so from the start.
    *
    * @throws StorageException if the storage cannot be used
+   * @throws BackupException if the archive is that of another cluster, from which this one does not
+   *     descend
    */
   public void run() {
     // A wrong address is reported at once.
     client.base().placement().oracle().current().join();
-    ArchiveStore store = new ArchiveStore(settings.storage());
-    try (WriterLock lock = settings.storage().lock("archive.lock")) {
-      requireSamePrefix();
+    requireSamePrefix();
+    try {
+      while (true) {
+        try {
+          archive(new Retries(progress).call(() -> ArchivedCluster.of(client.base())));
+        } catch (ArchiveSink.EpochEndedException e) {
+          progress.accept(String.valueOf(e.getMessage()));
+        }
+      }
+    } catch (InterruptedException e) {
+      progress.accept("archive stopped");
+    }
+  }
+
+  private void archive(ArchivedCluster cluster) throws InterruptedException {
+    TimelineHistory history = new TimelineHistory(settings.storage());
+    int timeline = history.enter(cluster, takeOver);
+    ArchiveStore store = new ArchiveStore(TimelineStorage.of(settings.storage(), timeline));
+    try (WriterLock lock = history.lock(timeline, "archive.lock")) {
+      lock.check();
+      if (timeline > TimelineStorage.FIRST) {
+        progress.accept("this cluster writes timeline " + timeline + " of the archive");
+      }
       listener.onWriting();
       settings.storage().removeUnfinished();
       ChangeFeedOptions feed = ChangeFeedOptions.of(
@@ -88,12 +123,12 @@ public final class ArchiveLoop {
                   "archive-" + settings.name(), FeedNames.storedId(settings.storage(), ID_FILE)),
               KeyRange.ALL)
           .withKeepHistory(settings.keepHistory());
-      try (BaseSchedule bases = new BaseSchedule(client, settings, store, progress);
-          ArchiveSink sink = new ArchiveSink(client, store, lock, bases, progress)) {
+      try (BaseSchedule bases = new BaseSchedule(
+              client, settings, store, () -> history.deleteBefore(timeline), progress);
+          ArchiveSink sink =
+              new ArchiveSink(client, store, lock, bases, cluster.keyspace(), progress)) {
         follow(feed, sink);
       }
-    } catch (InterruptedException e) {
-      progress.accept("archive stopped");
     }
   }
 

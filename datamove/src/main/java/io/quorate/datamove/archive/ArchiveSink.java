@@ -1,7 +1,7 @@
 package io.quorate.datamove.archive;
 
+import io.quorate.auth.AuthImage;
 import io.quorate.client.KvClient;
-import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.BufferedChangeSink;
 import io.quorate.client.changes.ChangeBatch;
 import io.quorate.client.changes.Checkpoint;
@@ -16,7 +16,6 @@ import io.quorate.datamove.storage.LockLostException;
 import io.quorate.datamove.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +35,7 @@ final class ArchiveSink implements BufferedChangeSink {
   private final ArchiveStore store;
   private final WriterLock lock;
   private final BaseSchedule bases;
+  private final String keyspace;
   private final Consumer<String> progress;
   private final ArchiveClock clock = new ArchiveClock();
   private final ExecutorService mergeThread =
@@ -54,17 +54,31 @@ final class ArchiveSink implements BufferedChangeSink {
     T run() throws InterruptedException;
   }
 
-  /** Creates the sink of an archive whose lock the caller holds. */
+  /** A recovery of the cluster has lost data. Its changes now belong to a new timeline. */
+  static final class EpochEndedException extends RuntimeException {
+    EpochEndedException() {
+      super(
+          "a recovery of the cluster has lost data: the archive continues with a new base backup");
+    }
+  }
+
+  /**
+   * Creates the sink of a timeline whose lock the caller holds.
+   *
+   * @param keyspace of that timeline
+   */
   ArchiveSink(
       KvClient client,
       ArchiveStore store,
       WriterLock lock,
       BaseSchedule bases,
+      String keyspace,
       Consumer<String> progress) {
     this.client = client;
     this.store = store;
     this.lock = lock;
     this.bases = bases;
+    this.keyspace = keyspace;
     this.progress = progress;
   }
 
@@ -81,8 +95,18 @@ final class ArchiveSink implements BufferedChangeSink {
     return retriable(() -> {
       closeFile();
       lock.check();
+      if (store.hasCorruptGrowingFile()) {
+        progress.accept(
+            "the last file of changes is corrupt: the archive continues with a new base backup");
+        bases.takeNow();
+      }
       Optional<Long> last = store.recover();
-      long from = start(last, requestSample().join().revision());
+      long newest = requestSample().join().revision();
+      // In this order: the revision must be one of the timeline's epoch.
+      if (!Long.toHexString(client.base().placement().keyspaceId().join()).equals(keyspace)) {
+        throw new EpochEndedException();
+      }
+      long from = skip ? newest : last.orElse(newest);
       if (last.isPresent() && last.get() < from) {
         progress.accept("the cluster no longer has the changes after revision " + last.get()
             + ": the archive continues with a new base backup");
@@ -97,23 +121,6 @@ final class ArchiveSink implements BufferedChangeSink {
       skip = false;
       return Optional.of(Checkpoint.after(from));
     });
-  }
-
-  /**
-   * A restored cluster continues above the revisions of the archive. Another one must not be mixed
-   * with it.
-   */
-  private long start(Optional<Long> last, long newest) {
-    String cluster = Long.toHexString(client.base().placement().keyspaceId().join());
-    List<ArchiveStore.Base> all = store.bases();
-    if (all.isEmpty() || all.get(all.size() - 1).manifest().clusterId().equals(cluster)) {
-      return skip ? newest : last.orElse(newest);
-    }
-    if (newest <= Math.max(last.orElse(0L), all.get(all.size() - 1).revision())) {
-      throw new BackupException(store.storage()
-          + " is the archive of another cluster, with later revisions: use an empty directory");
-    }
-    return newest;
   }
 
   private CompletableFuture<OracleState> requestSample() {
@@ -162,8 +169,10 @@ final class ArchiveSink implements BufferedChangeSink {
 
   private void archiveAuth(OracleState seen) {
     if (seen.authRevision() > authRevision) {
-      new AuthFiles(store.storage())
-          .write(seen.revision(), AuthExport.of(client).join());
+      AuthImage auth = AuthExport.of(client).join();
+      // The revision may be an old one, which a successor's history includes.
+      lock.check();
+      new AuthFiles(store.storage()).write(seen.revision(), auth);
       authRevision = seen.authRevision();
     }
   }

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 public final class ArchiveSource implements BackupSource {
   private static final String CHANGED_KEYS = "changed keys";
 
+  private final Base from;
   private final BackupStore base;
   private final LatestChanges changes = new LatestChanges();
   private final Manifest manifest;
@@ -38,17 +39,25 @@ public final class ArchiveSource implements BackupSource {
   /** Leases that had keys at any time since the base. */
   private final Set<Long> used = new HashSet<>();
 
-  private ArchiveSource(ArchiveStore store, Base from, List<ChangeFile> files, long revision) {
+  private ArchiveSource(ArchiveView.Part part, Base from, long revision) {
+    this.from = from;
     this.base = BackupStore.open(from.folder());
     try {
       from.manifest().leases().forEach(lease -> census.addLease(lease.id(), lease.ttlSeconds()));
-      for (ChangeFile file : files) {
-        if (file.span().to() > from.revision() && file.span().from() < revision) {
-          store.reader().read(file, records -> apply(records, from.revision(), revision));
+      for (ChangeFile file : part.files()) {
+        if (Math.min(file.span().to(), revision) > Math.max(file.span().from(), from.revision())) {
+          part.store()
+              .reader()
+              .tryRead(file, records -> apply(records, from.revision(), revision))
+              .filter(fault -> fault.readable() < Math.min(file.span().to(), revision))
+              .ifPresent(fault -> {
+                throw fault.exception(Math.max(fault.readable(), from.revision()));
+              });
         }
       }
-      this.manifest = manifest(from.manifest(), revision);
-      this.auth = new AuthFiles(store.storage()).last(from.revision(), revision).or(base::auth);
+      this.manifest = manifest(revision);
+      this.auth =
+          new AuthFiles(part.store().storage()).last(from.revision(), revision).or(base::auth);
     } catch (RuntimeException e) {
       changes.close();
       throw e;
@@ -68,32 +77,43 @@ public final class ArchiveSource implements BackupSource {
    *     that it contains
    */
   public static ArchiveSource at(FileStorage storage, long revision) {
-    ArchiveStore store = new ArchiveStore(storage);
-    List<Base> bases = store.bases();
-    List<ChangeFile> files = store.readableChanges();
-    Timeline timeline = new Timeline(
-        bases.stream().map(Base::revision).toList(),
-        files.stream().map(ChangeFile::span).toList());
-    List<Timeline.Span> restorable = timeline.restorable();
-    if (restorable.isEmpty()) {
-      throw new BackupException(storage + " has no complete base backup yet");
+    return at(storage, revision, 0);
+  }
+
+  /**
+   * Same, in the history of any timeline, which includes its changes after a successor branched
+   * off.
+   *
+   * @param timeline 0: the newest
+   * @hidden
+   */
+  public static ArchiveSource at(FileStorage storage, long revision, int timeline) {
+    ArchiveView view = ArchiveView.of(storage, timeline);
+    if (view.end() == 0) {
+      throw new BackupException(storage + " has no complete base backup yet"
+          + (view.newest().number() > TimelineStorage.FIRST
+              ? " in timeline " + view.newest().number() + ": choose an earlier --timeline"
+              : ""));
     }
-    if (revision == 0 && timeline.hasLooseEnd()) {
-      throw new BackupException("the archive has changes after revision "
-          + restorable.get(restorable.size() - 1).to()
+    if (revision == 0 && !view.isComplete()) {
+      throw new BackupException("the archive has changes after revision " + view.end()
           + " that cannot be restored, since a file or base backup before them is missing: complete the archive, or choose --to-revision from "
-          + text(restorable));
+          + text(view.restorable()));
     }
-    long to = revision > 0 ? revision : restorable.get(restorable.size() - 1).to();
-    long baseRevision = timeline
-        .baseFor(to)
-        .orElseThrow(() -> new BackupException(
-            "the archive cannot restore revision " + to + "; it has " + text(restorable)));
-    Base base = bases.stream()
+    long to = revision > 0 ? revision : view.end();
+    ArchiveView.Part part = view.partFor(to)
+        .orElseThrow(() -> new BackupException("the archive cannot restore revision " + to
+            + "; it has " + text(view.restorable())
+            + (view.newest().number() > TimelineStorage.FIRST
+                ? ". --timeline selects a cluster before number "
+                    + view.newest().number()
+                : "")));
+    long baseRevision = part.timeline().baseFor(to).orElseThrow();
+    Base base = part.bases().stream()
         .filter(each -> each.revision() == baseRevision)
         .findFirst()
         .orElseThrow();
-    return new ArchiveSource(store, base, files, to);
+    return new ArchiveSource(part, base, to);
   }
 
   /**
@@ -104,47 +124,68 @@ public final class ArchiveSource implements BackupSource {
    *     time
    */
   public static long revisionAt(FileStorage storage, Instant time) {
-    ArchiveStore store = new ArchiveStore(storage);
-    List<ChangeFile> files = store.readableChanges();
+    return revisionAt(storage, time, 0);
+  }
+
+  /**
+   * Same, in the history of any timeline.
+   *
+   * @hidden
+   */
+  public static long revisionAt(FileStorage storage, Instant time, int timeline) {
+    List<TimelineFile> files = files(ArchiveView.of(storage, timeline).parts());
     TimeSearch search = new TimeSearch(time);
     int first = files.size() - 1;
-    while (first > 0 && !has(store, files.get(first), search::isBefore)) {
+    while (first > 0 && !files.get(first).has(search::isBefore)) {
       first--;
     }
     for (int i = Math.max(0, first); i < files.size() && !search.isDone(); i++) {
-      if (i > first && files.get(i).span().from() > files.get(i - 1).span().to()) {
+      if (i > first && !files.get(i).continues(files.get(i - 1))) {
         search.addGap();
       }
-      store.reader().read(files.get(i), records -> records.forEach(search::add));
+      files.get(i).read(search::add);
     }
     return search.revision();
   }
 
   /** Returns the last time at which the archive was up to date. */
   static Optional<Instant> lastTime(FileStorage storage) {
-    ArchiveStore store = new ArchiveStore(storage);
-    List<ChangeFile> files = store.readableChanges();
+    List<TimelineFile> files = files(List.of(ArchiveView.of(storage).newest()));
     LongSummaryStatistics times = new LongSummaryStatistics();
     for (int i = files.size() - 1; i >= 0 && times.getCount() == 0; i--) {
-      store
-          .reader()
-          .read(
-              files.get(i),
-              records -> records.stream()
-                  .filter(ArchiveRecord::isCheckpoint)
-                  .mapToLong(ArchiveRecord::millis)
-                  .filter(millis -> millis != ArchiveRecord.UNKNOWN_TIME)
-                  .forEach(times));
+      files.get(i).read(record -> {
+        if (ArchiveRecord.isCheckpoint(record)
+            && ArchiveRecord.millis(record) != ArchiveRecord.UNKNOWN_TIME) {
+          times.accept(ArchiveRecord.millis(record));
+        }
+      });
     }
     return times.getCount() == 0
         ? Optional.empty()
         : Optional.of(Instant.ofEpochMilli(times.getMax()));
   }
 
-  private static boolean has(ArchiveStore store, ChangeFile file, Predicate<KeyValue> wanted) {
-    boolean[] found = {false};
-    store.reader().read(file, records -> found[0] |= records.stream().anyMatch(wanted));
-    return found[0];
+  private static List<TimelineFile> files(List<ArchiveView.Part> parts) {
+    return parts.stream()
+        .flatMap(part -> part.files().stream().map(file -> new TimelineFile(part, file)))
+        .toList();
+  }
+
+  private record TimelineFile(ArchiveView.Part part, ChangeFile file) {
+    void read(Consumer<KeyValue> each) {
+      part.store().reader().read(file, records -> records.forEach(each));
+    }
+
+    boolean has(Predicate<KeyValue> wanted) {
+      boolean[] found = {false};
+      read(record -> found[0] |= wanted.test(record));
+      return found[0];
+    }
+
+    boolean continues(TimelineFile before) {
+      return part.number() == before.part.number()
+          && file.span().from() <= before.file.span().to();
+    }
   }
 
   static String text(List<Timeline.Span> spans) {
@@ -173,14 +214,15 @@ public final class ArchiveSource implements BackupSource {
    * Reads everything once: a restore compares the number of keys, and grants the leases that keys
    * name.
    */
-  private Manifest manifest(Manifest of, long revision) {
+  private Manifest manifest(long revision) {
+    Manifest of = from.manifest();
     List<Manifest.BackupFile> files = new ArrayList<>();
     for (Manifest.BackupFile file : of.files()) {
       long before = census.keys();
-      base.read(file, kvs -> {
+      from.read(() -> base.read(file, kvs -> {
         kvs.forEach(kv -> used.add(kv.lease()));
         changes.unchanged(kvs).forEach(census::add);
-      });
+      }));
       files.add(new Manifest.BackupFile(
           file.name(), file.kind(), census.keys() - before, file.bytes(), file.checksum()));
     }
@@ -214,7 +256,7 @@ public final class ArchiveSource implements BackupSource {
   public void verify(Manifest.BackupFile file) {
     // Changed keys come from blocks whose checksums were verified when they were read.
     if (!file.name().equals(CHANGED_KEYS)) {
-      base.verify(file);
+      from.read(() -> base.verify(file));
     }
   }
 

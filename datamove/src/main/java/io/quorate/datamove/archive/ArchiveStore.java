@@ -1,5 +1,6 @@
 package io.quorate.datamove.archive;
 
+import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.Manifest;
 import io.quorate.datamove.storage.AppendableStorage;
@@ -15,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files of an archive. Base backups are in {@code base-N}. Changes are in files named by
- * {@link ChangeFile}. Thread-safe. Blocks on I/O.
+ * The files of one timeline of an archive. Base backups are in {@code base-N}. Changes are in files
+ * named by {@link ChangeFile}. Thread-safe. Blocks on I/O.
  */
 final class ArchiveStore {
   private static final Pattern BASE = Pattern.compile("base-(\\d+)");
@@ -31,6 +32,15 @@ final class ArchiveStore {
   record Base(FileStorage folder, long number, Manifest manifest) {
     long revision() {
       return manifest.revision();
+    }
+
+    /** Runs a step that reads its files, and says how to do without them if they are corrupt. */
+    void read(Runnable step) {
+      try {
+        step.run();
+      } catch (BackupException e) {
+        throw corrupt(folder, e);
+      }
     }
   }
 
@@ -68,11 +78,22 @@ final class ArchiveStore {
     List<Base> bases = new ArrayList<>();
     for (long number : baseNumbers()) {
       FileStorage folder = storage.folder("base-" + number);
-      BackupStore.open(folder)
-          .findManifest()
-          .ifPresent(manifest -> bases.add(new Base(folder, number, manifest)));
+      try {
+        BackupStore.open(folder)
+            .findManifest()
+            .ifPresent(manifest -> bases.add(new Base(folder, number, manifest)));
+      } catch (BackupException e) {
+        throw corrupt(folder, e);
+      }
     }
     return bases;
+  }
+
+  private static BackupException corrupt(FileStorage base, BackupException cause) {
+    return new BackupException(
+        cause.getMessage() + ". To use the other base backups, move " + base
+            + " out of the archive",
+        cause);
   }
 
   /** Deletes base backups that were interrupted. */
@@ -128,6 +149,15 @@ final class ArchiveStore {
     return new Timeline(
         bases().stream().map(Base::revision).toList(),
         readableChanges().stream().map(ChangeFile::span).toList());
+  }
+
+  /**
+   * Returns whether the file that an earlier process was writing is corrupt before its end. The
+   * changes after that place cannot be restored.
+   */
+  boolean hasCorruptGrowingFile() {
+    return files(ChangeFile::growing).stream()
+        .anyMatch(file -> reader.extent(file).corrupt());
   }
 
   /**

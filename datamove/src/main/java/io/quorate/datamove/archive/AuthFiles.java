@@ -45,7 +45,10 @@ record AuthFiles(FileStorage storage) {
       return BackupRecords.authImage(BackupBlock.decode(in.readAllBytes()).get(0));
     } catch (IOException | BackupException e) {
       throw new BackupException(
-          "cannot read " + storage + "/" + name(revision) + ": " + e.getMessage(), e);
+          "cannot read " + TimelineStorage.path(storage, name(revision)) + ": " + e.getMessage()
+              + "; take it from another copy, or choose a --to-revision before " + revision
+              + ". If you move it out of the archive, earlier users and roles are restored",
+          e);
     }
   }
 

@@ -33,21 +33,28 @@ final class BaseSchedule implements AutoCloseable {
   private final ArchiveLoop.Settings settings;
   private final Consumer<String> progress;
   private final ArchiveStore store;
+  private final Runnable deletePredecessors;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(DaemonThreads.named("archive-base"));
   private @Nullable Future<Long> running;
   private long dueMillis;
   private int failures;
 
-  /** Deletes what interrupted processes left. The caller has the archive's lock. */
+  /**
+   * Deletes what interrupted processes left. The caller has the lock of the timeline.
+   *
+   * @param deletePredecessors deletes the earlier timelines
+   */
   BaseSchedule(
       KvClient client,
       ArchiveLoop.Settings settings,
       ArchiveStore store,
+      Runnable deletePredecessors,
       Consumer<String> progress) {
     this.client = client;
     this.settings = settings;
     this.store = store;
+    this.deletePredecessors = deletePredecessors;
     this.progress = progress;
     store.deleteIncompleteBases();
     this.dueMillis = store.bases().stream()
@@ -72,7 +79,7 @@ final class BaseSchedule implements AutoCloseable {
     if (running == null && now >= dueMillis) {
       lock.check();
       dueMillis = now + settings.baseEvery().toMillis();
-      running = thread.submit(this::take);
+      running = thread.submit(() -> take(lock));
     }
   }
 
@@ -94,7 +101,7 @@ final class BaseSchedule implements AutoCloseable {
     }
   }
 
-  private long take() {
+  private long take(WriterLock lock) {
     store.deleteIncompleteBases();
     long revision;
     try {
@@ -110,6 +117,8 @@ final class BaseSchedule implements AutoCloseable {
       deleteAfter(e);
       throw e;
     }
+    // A successor needs the old base backups of this timeline, and has no use for the new one.
+    lock.check();
     deleteOld();
     return revision;
   }
@@ -146,6 +155,7 @@ final class BaseSchedule implements AutoCloseable {
       }
     }
     new AuthFiles(store.storage()).deleteBefore(first.get().revision());
+    deletePredecessors.run();
   }
 
   @Override

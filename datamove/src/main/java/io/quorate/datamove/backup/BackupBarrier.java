@@ -3,8 +3,13 @@ package io.quorate.datamove.backup;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.BarrierKeeper;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.datamove.transfer.TargetHistory;
 import io.quorate.model.Protocol;
+import io.quorate.namespace.InboundCopies;
+import io.quorate.proto.PlacementError;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Holds the GC barrier of a backup or a restore until it is closed. */
@@ -35,12 +40,12 @@ final class BackupBarrier implements AutoCloseable {
    */
   static BackupBarrier ofRestore(QuorateClient client) {
     // Not the newest revision: in a namespace, that may be above those of the backup.
-    long oldest = Math.max(1, client.placement().history().show().join().getCompacted());
+    long oldest = new TargetHistory(client).lowestBarrier();
     return new BackupBarrier(
         BarrierKeeper.hold(
             client.placement().history(),
             Protocol.RESTORE_BARRIER,
-            "quorate restore",
+            InboundCopies.barrierOwner(/* migration= */ false),
             oldest,
             RESTORE_TTL),
         true);
@@ -50,12 +55,28 @@ final class BackupBarrier implements AutoCloseable {
     return keeper.revision();
   }
 
-  /** Throws if the barrier has expired. */
+  /** Throws if the barrier is known to have expired. */
   void check() {
     keeper.lost().ifPresent(reason -> {
-      throw new BackupException(
-          "the GC barrier expired or was released: " + reason + "; start again");
+      throw lost(reason);
     });
+  }
+
+  /** Throws unless PD still has the barrier. A recovery that loses data deletes it. */
+  void confirm() {
+    try {
+      keeper.confirm();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof PlacementException refused
+              && refused.code() == PlacementError.Code.STALE
+          ? lost(String.valueOf(refused.getMessage()))
+          : e;
+    }
+  }
+
+  private static BackupException lost(String reason) {
+    return new BackupException(
+        "the GC barrier expired or was released: " + reason + "; start again");
   }
 
   /** Declares that no later process needs the barrier. */

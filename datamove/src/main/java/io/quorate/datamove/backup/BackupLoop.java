@@ -144,7 +144,8 @@ public final class BackupLoop {
           jobs,
           () -> done.report(keys.get(), bytes.get(), listener)));
       files.add(store.writeAuth(auth));
-      barrier.check();
+      // After a recovery, the stores serve the revision with other data than before.
+      retries.run(barrier::confirm);
       // The time to live of a lease that ended meanwhile is unknown.
       named.forEach(lease -> leases.putIfAbsent(lease, 0L));
       if (!client.prefix().isEmpty()) {

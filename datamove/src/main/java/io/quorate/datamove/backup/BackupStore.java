@@ -33,6 +33,7 @@ import java.util.zip.CRC32C;
 public final class BackupStore implements BackupSource {
   private static final int BUFFER_BYTES = 1 << 20;
   private static final String AUTH_FILE = "auth.qbk";
+  private static final String OTHER_COPY = "; use another copy";
 
   private final FileStorage storage;
 
@@ -67,6 +68,8 @@ public final class BackupStore implements BackupSource {
       return Optional.of(Manifest.decode(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
     } catch (StorageException.Missing e) {
       return Optional.empty();
+    } catch (BackupException e) {
+      throw new BackupException(storage + ": " + e.getMessage() + OTHER_COPY, e);
     } catch (IOException e) {
       throw new BackupException("cannot read " + storage + ": " + e, e);
     }
@@ -88,13 +91,14 @@ public final class BackupStore implements BackupSource {
         progress.accept(read);
       }
     } catch (StorageException.Missing e) {
-      throw new BackupException("the backup lacks " + file.name() + ": " + e.getMessage(), e);
+      throw new BackupException(
+          "the backup lacks " + file.name() + ": " + e.getMessage() + OTHER_COPY, e);
     } catch (IOException e) {
       throw new BackupException("cannot read " + storage + "/" + file.name() + ": " + e, e);
     }
     if (bytes != file.bytes() || sum.getValue() != file.checksum()) {
       throw new BackupException("file " + file.name() + " of the backup is corrupt: it has " + bytes
-          + " bytes of " + file.bytes() + ", or another checksum");
+          + " bytes of " + file.bytes() + ", or another checksum" + OTHER_COPY);
     }
   }
 

@@ -38,7 +38,8 @@ final class FileChecksum {
         left -= read;
       }
       if (left != 0 || !Arrays.equals(digest.digest(), in.readNBytes(SnapshotFile.SUM_BYTES))) {
-        throw new BackupException(file + " is corrupt or incomplete: checksum mismatch");
+        throw new BackupException(
+            file + " is corrupt or incomplete: checksum mismatch; use another copy");
       }
       return size;
     } catch (IOException e) {

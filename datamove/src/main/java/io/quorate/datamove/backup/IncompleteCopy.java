@@ -9,7 +9,6 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.migration.MigrationKeys;
-import io.quorate.client.placement.BarrierConflicts;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.CopyRun;
@@ -54,11 +53,8 @@ public final class IncompleteCopy {
         Compaction.upTo(client, client.snapshot().join().revision());
       }
       LeaseGrants.releaseAll(client);
-      client.placement().history().show().join().getBarriersList().stream()
-          .filter(barrier -> BarrierConflicts.isMigration(barrier.getName()))
-          .forEach(
-              barrier -> client.placement().history().release(barrier.getName()).join());
-      run.enter(InboundCopy.Phase.OPEN);
+      CopyRun.releaseMigrationBarriers(client);
+      run.giveUp();
     }
     return copy;
   }

@@ -11,10 +11,12 @@ import io.quorate.client.backup.BackupException;
 import io.quorate.concurrent.Futures;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.FileStorage;
-import io.quorate.datamove.storage.StorageException;
+import io.quorate.datamove.transfer.CheckedJson;
 import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.datamove.transfer.RestoredSource;
+import io.quorate.file.Checksums;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
@@ -24,14 +26,17 @@ import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceSettings;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +53,31 @@ public final class NamespaceCopies {
   /** Why namespaces are not in the list, by their names. Absent if all are. */
   private static final String LEFT_OUT = "_left-out.json";
 
+  /** Has the checksums of both lists. A backup of release 0.8 or earlier lacks it. */
+  private static final String CHECKSUMS = "_checksums.json";
+
+  /** The quota of a namespace from the start of its restore until it has its own settings. */
+  private static final long AUTH_QUOTA_OF_RESTORE = Long.MAX_VALUE;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final QuorateClient client;
   private final Namespaces namespaces;
+
+  /** The names of its components are a stored format. */
+  record ListChecksums(String namespaces, String leftOut) {
+    static ListChecksums of(String namespaces, String leftOut) {
+      return new ListChecksums(Checksums.hex(namespaces), Checksums.hex(leftOut));
+    }
+  }
+
+  /**
+   * The lists of a backup of all namespaces.
+   *
+   * @param namespaces {@code default} is the first
+   * @param leftOut reasons by name
+   */
+  public record Contents(List<Listed> namespaces, Map<String, String> leftOut) {}
 
   /** An entry of the list. The names of its components are a stored format. */
   public record Listed(
@@ -154,14 +180,15 @@ public final class NamespaceCopies {
     all.forEach(one -> results.attempt(
         one.name(), () -> in(one.name(), own -> backup.apply(own, target.folder(one.name())))));
     try {
-      if (!results.leftOut().isEmpty()) {
-        target.put(LEFT_OUT, JSON.writeValueAsBytes(results.leftOut()));
+      String leftOut =
+          results.leftOut().isEmpty() ? "" : JSON.writeValueAsString(results.leftOut());
+      String list = JSON.writeValueAsString(
+          all.stream().filter(one -> results.copied().containsKey(one.name())).toList());
+      if (!leftOut.isEmpty()) {
+        target.put(LEFT_OUT, leftOut.getBytes(StandardCharsets.UTF_8));
       }
-      target.put(
-          LIST,
-          JSON.writeValueAsBytes(all.stream()
-              .filter(one -> results.copied().containsKey(one.name()))
-              .toList()));
+      target.put(CHECKSUMS, CheckedJson.encode(ListChecksums.of(list, leftOut)));
+      target.put(LIST, list.getBytes(StandardCharsets.UTF_8));
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }
@@ -172,10 +199,12 @@ public final class NamespaceCopies {
   /** Runs a restore for each namespace of a backup of all, and restores their settings. */
   public <T> Copies<T> restoreAll(
       FileStorage backup, BiFunction<QuorateClient, FileStorage, T> restore) {
-    Map<String, String> missing = readLeftOut(backup);
+    Contents contents = read(backup);
     Copies<T> results =
-        restoreAll(read(backup), (own, name) -> restore.apply(own, backup.folder(name)));
-    missing.forEach((name, why) -> results.leftOut().put(name, "the backup lacks it: " + why));
+        restoreAll(contents.namespaces(), (own, name) -> restore.apply(own, backup.folder(name)));
+    contents
+        .leftOut()
+        .forEach((name, why) -> results.leftOut().put(name, "the backup lacks it: " + why));
     return results;
   }
 
@@ -188,7 +217,9 @@ public final class NamespaceCopies {
       results.attempt(one.name(), () -> restore(one, own -> restore.apply(own, one.name())));
     }
     Listed last = all.get(0);
-    namespaces.set(last.name(), last.settings()).join();
+    if (!RestoredSource.isComplete(CopyRun.stateOf(client))) {
+      namespaces.set(last.name(), last.settings()).join();
+    }
     results.attempt(last.name(), () -> restore.apply(client, last.name()));
     return results;
   }
@@ -196,7 +227,9 @@ public final class NamespaceCopies {
   /** Its clients must not take it for empty while the others are restored. */
   private void closeEmptyDefault() {
     InboundCopy state = CopyRun.stateOf(client);
-    if (!InboundCopies.isClosed(state) && !RestoreLoop.hasKeys(client, KeyRange.ALL)) {
+    if (!InboundCopies.isClosed(state)
+        && !RestoredSource.isComplete(state)
+        && !RestoreLoop.hasKeys(client, KeyRange.ALL)) {
       InboundCopy.Builder reserved = InboundCopy.newBuilder().setPhase(InboundCopy.Phase.COPYING);
       CopyRun.begin(client, state, reserved, line -> {}).close();
     }
@@ -204,25 +237,51 @@ public final class NamespaceCopies {
 
   private <T> T restore(Listed one, Function<QuorateClient, T> restore) {
     createIfMissing(one.name());
-    T result = withoutAuthQuota(one.name(), one.authQuotaBytes(), restore);
-    // Its port opens only when it has its users.
-    namespaces.set(one.name(), one.settings()).join();
-    return result;
+    NamespaceInfo before = namespaces.show(one.name()).join().getInfo();
+    if (RestoredSource.isComplete(before.getCopy())
+        && before.getSettings().getAuthQuotaBytes() != AUTH_QUOTA_OF_RESTORE) {
+      // Unless it is restored once more, it keeps the settings that it has been given since.
+      T result = in(one.name(), restore);
+      if (!in(one.name(), CopyRun::stateOf).equals(before.getCopy())) {
+        namespaces.set(one.name(), one.settings()).join();
+      }
+      return result;
+    }
+    return withSettings(one.name(), one.settings(), restore);
   }
 
-  /** Copies a namespace of the operator's own cluster, whose users may be from before its quota. */
-  private <T> T withoutAuthQuota(
-      String name, long quotaAfterwards, Function<QuorateClient, T> copy) {
+  /**
+   * Fills a namespace, and then gives it its settings: its port opens only when it has its users.
+   * These may be from before its quota, so it has none until then.
+   */
+  private <T> T withSettings(
+      String name, NamespaceSettings settings, Function<QuorateClient, T> copy) {
     if (client.placement().oracle().current().join().featureLevel()
         < Protocol.NAMESPACE_ISOLATION) {
-      return in(name, copy);
+      T result = in(name, copy);
+      namespaces.set(name, settings).join();
+      return result;
     }
-    setAuthQuota(name, Long.MAX_VALUE);
+    long quotaBefore = namespaces.show(name).join().getInfo().getSettings().getAuthQuotaBytes();
+    setAuthQuota(name, AUTH_QUOTA_OF_RESTORE);
+    T result;
     try {
-      return in(name, copy);
-    } finally {
-      setAuthQuota(name, quotaAfterwards);
+      result = in(name, copy);
+    } catch (RuntimeException e) {
+      // If only the last response was lost, the quota tells the next run that settings are due.
+      if (!RestoredSource.isComplete(in(name, CopyRun::stateOf))) {
+        setAuthQuota(
+            name,
+            quotaBefore == AUTH_QUOTA_OF_RESTORE ? settings.getAuthQuotaBytes() : quotaBefore);
+      }
+      throw e;
     }
+    namespaces
+        .set(
+            name,
+            settings.toBuilder().setAuthQuotaBytes(settings.getAuthQuotaBytes()).build())
+        .join();
+    return result;
   }
 
   private void setAuthQuota(String name, long bytes) {
@@ -231,29 +290,39 @@ public final class NamespaceCopies {
         .join();
   }
 
-  private static Map<String, String> readLeftOut(FileStorage backup) {
-    try (InputStream in = backup.read(LEFT_OUT)) {
-      return Objects.requireNonNullElse(
-          JSON.readValue(in, new TypeReference<Map<String, String>>() {}), Map.of());
-    } catch (StorageException.Missing complete) {
-      return Map.of();
-    } catch (IOException e) {
-      throw new BackupException(
-          "cannot read " + LEFT_OUT + " in " + backup + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static List<Listed> read(FileStorage backup) {
-    try (InputStream in = backup.read(LIST)) {
-      List<Listed> all = JSON.readValue(in, new TypeReference<List<Listed>>() {});
+  /** Reads the lists of a backup of all namespaces, and compares their checksums. */
+  public static Contents read(FileStorage backup) {
+    try {
+      Set<String> files =
+          backup.list().stream().map(FileStorage.Entry::name).collect(Collectors.toSet());
+      String list = text(backup, LIST);
+      String leftOut = files.contains(LEFT_OUT) ? text(backup, LEFT_OUT) : "";
+      if (files.contains(CHECKSUMS)
+          && !CheckedJson.read(backup, CHECKSUMS, ListChecksums.class)
+              .equals(ListChecksums.of(list, leftOut))) {
+        throw new IOException("checksum mismatch");
+      }
+      List<Listed> all = JSON.readValue(list, new TypeReference<List<Listed>>() {});
       if (all == null
           || all.isEmpty()
           || !NamespaceKeys.DEFAULT_NAME.equals(all.get(0).name())) {
         throw new IOException("it does not begin with the namespace default");
       }
-      return all;
+      Map<String, String> reasons = leftOut.isEmpty()
+          ? Map.of()
+          : JSON.readValue(leftOut, new TypeReference<Map<String, String>>() {});
+      return new Contents(all, Objects.requireNonNullElse(reasons, Map.of()));
     } catch (IOException e) {
-      throw new BackupException("cannot read " + LIST + " in " + backup + ": " + e.getMessage(), e);
+      throw new BackupException(
+          "cannot read " + LIST + " in " + backup + ": " + e.getMessage()
+              + "; use another copy, or restore each folder by itself with --namespace",
+          e);
+    }
+  }
+
+  private static String text(FileStorage backup, String name) throws IOException {
+    try (InputStream in = backup.read(name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
@@ -307,6 +376,14 @@ public final class NamespaceCopies {
     return result;
   }
 
+  /** Returns whether a {@link #replace} from a source has finished, and no other has begun. */
+  public boolean isReplaced(String name, Manifest source) {
+    InboundCopy copy = in(name, CopyRun::stateOf);
+    return RestoredSource.isComplete(copy)
+        && copy.getSource().equals(RestoreStart.sourceOf(source))
+        && !exists(name + EachNamespace.STAGING_SUFFIX);
+  }
+
   /**
    * Creates a namespace with the keys, revisions, leases, users and settings of another one, except
    * for its port.
@@ -319,16 +396,14 @@ public final class NamespaceCopies {
     namespaces.create(to).join();
     listener.onWriting();
     in(from, source -> new BackupLoop(source, scratch, parallel, 0, listener).run());
-    RestoreLoop.Restored restored = withoutAuthQuota(
+    return withSettings(
         to,
-        settings.getAuthQuotaBytes(),
+        settings.toBuilder().clearPort().build(),
         target -> new RestoreLoop(
                 target,
                 BackupStore.open(scratch),
                 new RestoreOptions(parallel, 0, false, 0, false),
                 listener)
             .run());
-    namespaces.set(to, settings.toBuilder().clearPort().build()).join();
-    return restored;
   }
 }

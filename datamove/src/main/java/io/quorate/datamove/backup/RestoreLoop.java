@@ -19,9 +19,11 @@ import io.quorate.datamove.transfer.KeyBatches;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
+import io.quorate.datamove.transfer.TargetHistory;
 import io.quorate.model.Batcher;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.InboundCopy.Phase;
 import io.quorate.proto.ShowHistoryResponse;
@@ -158,27 +160,91 @@ public final class RestoreLoop {
     String name = RestoreStart.sourceOf(manifest);
     RestoreStart.Target found = inspect();
     RestoreStart start = RestoreStart.of(found, name, options.resume());
-    InboundCopy.Builder own = InboundCopy.newBuilder()
-        .setSource(name)
-        .setPhase(found.copy().getPhase() == Phase.COPIED ? Phase.COPIED : Phase.COPYING);
-    try (BackupBarrier barrier = BackupBarrier.ofRestore(cluster);
-        CopyRun run = start == RestoreStart.REPEAT
-            ? CopyRun.withoutClosing(cluster)
-            : CopyRun.begin(cluster, found.copy(), own, progress)) {
-      AuthImage auth;
-      try {
-        auth = restore(run, barrier, start);
-      } catch (RuntimeException e) {
-        if (start == RestoreStart.CLOSE) {
-          undo(run, barrier, e);
-        } else if (start == RestoreStart.REPEAT && !found.barrier()) {
-          barrier.complete();
-        }
-        throw e;
-      }
-      finish(run, barrier, auth);
+    if (start == RestoreStart.FINISHED) {
+      progress.accept("the restore of " + name + " has already finished: nothing is changed");
+    } else {
+      run(start, found.copy(), name);
     }
     return new Restored(manifest.revision(), manifest.keys(), manifest.leases().size());
+  }
+
+  /**
+   * Throws what {@link #run} would throw before it closes an open target. Changes nothing.
+   *
+   * @hidden
+   */
+  public void check() {
+    RestoreStart.Target found = inspect();
+    if (InboundCopies.isClosed(found.copy())) {
+      return;
+    }
+    RestoreStart start =
+        RestoreStart.of(found, RestoreStart.sourceOf(source.manifest()), options.resume());
+    if (start == RestoreStart.CLOSE) {
+      try (BackupBarrier barrier = BackupBarrier.ofRestore(cluster)) {
+        try {
+          requireAccepted(barrier, start);
+        } finally {
+          releaseIfOpen(barrier);
+        }
+      }
+    }
+  }
+
+  private void run(RestoreStart start, InboundCopy found, String name) {
+    InboundCopy.Builder own = InboundCopy.newBuilder()
+        .setSource(name)
+        .setPhase(found.getPhase() == Phase.COPIED ? Phase.COPIED : Phase.COPYING);
+    try (BackupBarrier barrier = BackupBarrier.ofRestore(cluster)) {
+      try (CopyRun run = begin(start, found, own, barrier)) {
+        AuthImage auth;
+        try {
+          auth = restore(run, barrier, start);
+        } catch (RuntimeException e) {
+          if (start == RestoreStart.CLOSE) {
+            undo(run, barrier, e);
+          }
+          throw e;
+        }
+        finish(run, barrier, auth);
+      }
+    }
+  }
+
+  private CopyRun begin(
+      RestoreStart start, InboundCopy found, InboundCopy.Builder own, BackupBarrier barrier) {
+    try {
+      requireAccepted(barrier, start);
+      return start == RestoreStart.RESUME_OPEN
+          ? CopyRun.withoutClosing(cluster)
+          : CopyRun.begin(cluster, found, own, progress);
+    } catch (RuntimeException e) {
+      if (start != RestoreStart.RESUME_OPEN) {
+        releaseIfOpen(barrier);
+      }
+      throw e;
+    }
+  }
+
+  /** All restores share the barrier. In an open target, it would keep archives from starting. */
+  private void releaseIfOpen(BackupBarrier barrier) {
+    if (!InboundCopies.isClosed(CopyRun.stateOf(cluster))) {
+      barrier.complete();
+    }
+  }
+
+  private void requireAccepted(BackupBarrier barrier, RestoreStart start) {
+    if (!options.withoutAuth()) {
+      source.auth().ifPresent(target::requireRestorable);
+    }
+    try (QuorateClient client = CopyClients.ofAnyRun(cluster)) {
+      retries.run(() -> RestoredHistory.requireAccepted(
+          new TargetHistory(client), barrier.revision(), source, start == RestoreStart.CLOSE));
+    }
+  }
+
+  private long firstRevision() {
+    return source.manifest().revision() + 1 + options.bumpRevision();
   }
 
   private RestoreStart.Target inspect() {
@@ -199,7 +265,7 @@ public final class RestoreLoop {
         if (writing) {
           LeaseGrants.releaseAll(run.client());
         }
-        run.enter(Phase.OPEN);
+        run.giveUp();
         barrier.complete();
       }
     } catch (CompletionException unknown) {
@@ -209,11 +275,12 @@ public final class RestoreLoop {
 
   /** Authentication is enabled last, since this client may have no user. */
   private void finish(CopyRun run, BackupBarrier barrier, AuthImage auth) {
+    long first = firstRevision();
     if (run.hasClosed() && auth.enabled() && !retries.call(target::isEnabled)) {
-      retries.run(() -> target.enableWith(run.changeTo(Phase.OPEN)));
+      retries.run(() -> target.enableWith(run.completion(first)));
       barrier.complete();
     } else {
-      retries.run(() -> run.enter(Phase.OPEN));
+      retries.run(() -> run.complete(first));
       barrier.complete();
       barrier.close();
       if (auth.enabled()) {
@@ -255,12 +322,14 @@ public final class RestoreLoop {
     // Verify all files before anything is written, to avoid a partial restore.
     BackupCheck.checksums(source, BackupJobs.parallel(options.parallel(), client), progress);
     AuthImage auth = auth();
-    target.requireRestorable(auth);
     Manifest manifest = source.manifest();
     // Leases may have expired with their keys since an earlier run has released them.
     if (run.phase() != Phase.COPIED) {
       copy(run, barrier, manifest, auth);
       retries.run(() -> run.enter(Phase.COPIED));
+    } else {
+      // A rebuild of PD may have lost them since.
+      retries.run(() -> AuthTarget.of(run).copy(auth));
     }
     // From now on the owners of the leases must keep them alive.
     retries.run(() -> LeaseGrants.forEach(
@@ -271,7 +340,7 @@ public final class RestoreLoop {
 
   private void copy(CopyRun run, BackupBarrier barrier, Manifest manifest, AuthImage auth) {
     QuorateClient client = run.client();
-    long first = manifest.revision() + 1 + options.bumpRevision();
+    long first = firstRevision();
     retries.join(() -> client.placement().history().raiseRevision(first));
     writing = true;
     listener.onWriting();

@@ -1,6 +1,7 @@
 package io.quorate.datamove.backup;
 
 import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.transfer.RestoredSource;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.InboundCopy;
 
@@ -12,11 +13,10 @@ enum RestoreStart {
   RESERVED,
   /** Continues an unfinished restore. */
   RESUME,
-  /**
-   * Repeats a finished restore, or continues one of an older version. Clients may use the target,
-   * so it stays open.
-   */
-  REPEAT;
+  /** Continues a restore that could not close its target: one of release 0.7, or below level 14. */
+  RESUME_OPEN,
+  /** Does nothing, since the restore has finished. Clients may have changed anything since. */
+  FINISHED;
 
   /**
    * What a target contains.
@@ -27,8 +27,7 @@ enum RestoreStart {
 
   /** Returns the words that tell a source from others. */
   static String sourceOf(Manifest manifest) {
-    return manifest.keys() + " keys at revision " + manifest.revision() + " of cluster "
-        + manifest.clusterId();
+    return new RestoredSource(manifest.keys(), manifest.revision(), manifest.clusterId()).text();
   }
 
   /** @throws BackupException if the restore must not begin */
@@ -43,13 +42,23 @@ enum RestoreStart {
           + (resume ? ", and this source has " + source : "") + ": run "
           + InboundCopies.advice(copy));
     }
+    if (resume && RestoredSource.isComplete(copy) && copy.getSource().equals(source)) {
+      return FINISHED;
+    }
     if (!target.keys()) {
       return closed ? RESERVED : CLOSE;
     }
     if (!resume) {
       throw hasKeys();
     }
-    return closed ? RESUME : REPEAT;
+    if (closed) {
+      return RESUME;
+    }
+    if (target.barrier() && copy.getRun() == InboundCopies.NO_RUN) {
+      return RESUME_OPEN;
+    }
+    throw new BackupException(
+        "the cluster already has keys, and no restore is unfinished here: use it as it is, or restore into a new cluster");
   }
 
   static BackupException hasKeys() {

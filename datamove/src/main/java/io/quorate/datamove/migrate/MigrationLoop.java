@@ -11,7 +11,6 @@ import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.Session;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.placement.BarrierKeeper;
-import io.quorate.client.placement.PlacementException;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
@@ -20,15 +19,17 @@ import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.datamove.transfer.TargetHistory;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
+import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.InboundCopy.Phase;
-import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +49,6 @@ public final class MigrationLoop {
 
   /** More keys than a migration creates itself. */
   private static final int OWN_KEYS = 1_000;
-
-  /**
-   * The history of the new cluster from the first revision on: older versions are still written.
-   */
-  private static final long FIRST_REVISION = 1;
 
   private final EtcdSource source;
   private final QuorateClient cluster;
@@ -99,7 +95,12 @@ public final class MigrationLoop {
    * @param run its client writes all that comes from etcd
    */
   private record Attempt(
-      QuorateClient control, Held lock, CopyRun run, LeaseCopies leases, CopyTarget target) {}
+      QuorateClient control,
+      Held lock,
+      BarrierKeeper barrier,
+      CopyRun run,
+      LeaseCopies leases,
+      CopyTarget target) {}
 
   /**
    * Result of a migration.
@@ -145,7 +146,7 @@ public final class MigrationLoop {
       }
       // The lock is a write, after which the retention compacts. So the barrier comes first.
       if (!InboundCopies.isClosed(CopyRun.stateOf(client)) && !hasKeys(client)) {
-        holdWholeHistory().leave();
+        requireNew(client);
       }
     }
     while (true) {
@@ -171,32 +172,33 @@ public final class MigrationLoop {
     try (Held lock = acquire(client, session)) {
       Optional<KeyValue> open = client.get(MigrationKeys.OPEN).join();
       if (open.isPresent()) {
-        releaseHistory();
+        // An earlier process may have died right after it opened the cluster.
+        CopyRun.releaseMigrationBarriers(client);
+        progress.accept("this cluster was opened before");
         new LeaseCopies(source, client).release();
         return new Opened(Long.parseLong(open.get().value().toUtf8()), Duration.ZERO);
       }
       awaitFeatureLevel();
       MigrationState state = state(client);
-      BarrierKeeper barrier = holdWholeHistory();
-      @Nullable Opened opened = null;
+      BarrierKeeper barrier = holdHistory(client);
+      Opened opened;
       try {
-        opened = migrate(client, lock, state);
+        requireKept(client, barrier, state.isWhole() ? state.followed() : barrier.revision());
+        opened = migrate(client, lock, barrier, state);
         new LeaseCopies(source, client).release();
-        return opened;
       } finally {
-        if (opened == null) {
-          // The history is still needed to continue.
-          barrier.leave();
-        } else {
-          barrier.close();
-        }
+        // After a failure, the history is still needed to continue.
+        barrier.leave();
       }
+      CopyRun.releaseMigrationBarriers(client);
+      return opened;
     } finally {
       session.close();
     }
   }
 
-  private Opened migrate(QuorateClient client, Held lock, MigrationState state)
+  private Opened migrate(
+      QuorateClient client, Held lock, BarrierKeeper barrier, MigrationState state)
       throws InterruptedException {
     InboundCopy before = CopyRun.stateOf(client);
     listener.onWriting();
@@ -211,43 +213,66 @@ public final class MigrationLoop {
       LeaseCopies leases = new LeaseCopies(source, run.client());
       try {
         return follow(
-            new Attempt(client, lock, run, leases, new CopyTarget(run.client(), leases)), state);
+            new Attempt(client, lock, barrier, run, leases, new CopyTarget(run.client(), leases)),
+            state);
       } catch (RuntimeException e) {
         throw run.isSuperseded() ? new LockLostException() : e;
       }
     }
   }
 
-  private BarrierKeeper holdWholeHistory() {
+  /** Refuses a cluster whose own history would keep out versions of etcd. Leaves its barrier. */
+  private void requireNew(QuorateClient client) {
+    BarrierKeeper barrier = holdHistory(client);
     try {
-      return holdHistory();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof PlacementException refused
-          && refused.code() == PlacementError.Code.COMPACTED) {
-        throw new BackupException(
-            "the cluster has compacted its history, and cannot take the revisions of etcd:"
-                + " start another new cluster, and run migrate before its forwarding gateways");
-      }
+      requireKept(client, barrier, TargetHistory.FIRST_REVISION);
+      new TargetHistory(client).deletions().forEach(this::requireNoOlderVersion);
+      barrier.leave();
+    } catch (RuntimeException e) {
+      barrier.close();
       throw e;
     }
   }
 
-  private BarrierKeeper holdHistory() {
+  private void requireNoOlderVersion(Bytes key, long deletedAt) {
+    if (!key.startsWith(MigrationKeys.PREFIX)
+        && source.page(key, 1).kvs().stream()
+            .anyMatch(kv -> kv.key().equals(key) && kv.modRevision() <= deletedAt)) {
+      throw new BackupException("the cluster has deleted key " + key
+          + " after its revision in etcd: migrate into a new cluster");
+    }
+  }
+
+  /** Continues at the barrier of an earlier process, or keeps the whole history. */
+  private BarrierKeeper holdHistory(QuorateClient client) {
+    OptionalLong held = CopyRun.migrationBarriers(client).stream()
+        .mapToLong(HeldBarrier::getRevision)
+        .min();
+    if (held.isEmpty()
+        && new TargetHistory(client).lowestBarrier() > TargetHistory.FIRST_REVISION) {
+      throw compacted();
+    }
     return BarrierKeeper.hold(
         cluster.placement().history(),
-        "migration",
-        "quorate migrate",
-        FIRST_REVISION,
+        Protocol.MIGRATION_BARRIER,
+        InboundCopies.barrierOwner(/* migration= */ true),
+        held.orElse(TargetHistory.FIRST_REVISION),
         settings.keepHistory());
   }
 
-  /** An earlier process may have died right after it opened the cluster. */
-  private void releaseHistory() {
-    try {
-      holdHistory().close();
-    } catch (CompletionException released) {
-      progress.accept("this cluster was opened before");
+  /** Throws unless all regions accept the versions above a revision. */
+  private static void requireKept(QuorateClient client, BarrierKeeper barrier, long revision) {
+    TargetHistory history = new TargetHistory(client);
+    history.awaitBarrier(barrier.revision());
+    if (!history.isKept(revision)) {
+      throw compacted();
     }
+  }
+
+  private static BackupException compacted() {
+    return new BackupException(
+        "the cluster has compacted its history, and cannot take the revisions of etcd:"
+            + " start another new cluster, and run migrate before its forwarding gateways");
   }
 
   private static Held acquire(QuorateClient client, Session session) throws InterruptedException {
@@ -349,12 +374,16 @@ public final class MigrationLoop {
       if (now - savedNanos >= SAVE_NANOS) {
         savedNanos = now;
         save(attempt.run().client(), attempt.lock(), state);
+        if (state.isWhole()) {
+          // Only later changes are still written, also by a process that continues this one.
+          attempt.barrier().advance(state.followed());
+        }
       }
       if (now - settled >= SETTLE_NANOS) {
         settled = now;
         settle(attempt, watch);
       }
-      boolean whole = state.isCopied() && state.followed() >= state.copiedAt();
+      boolean whole = state.isWhole();
       if (whole) {
         attempt.run().enter(Phase.COPIED);
       }

@@ -37,6 +37,11 @@ record MigrationState(
     return copyFrom.isEmpty();
   }
 
+  /** Returns whether the new cluster equals the source as of {@link #followed}. */
+  boolean isWhole() {
+    return isCopied() && followed >= copiedAt;
+  }
+
   MigrationState followed(long revision) {
     return new MigrationState(source, revision, copiedAt, copyFrom, again);
   }

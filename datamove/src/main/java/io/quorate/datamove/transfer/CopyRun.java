@@ -3,13 +3,16 @@ package io.quorate.datamove.transfer;
 import io.quorate.api.Internal;
 import io.quorate.client.CopyClients;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.BarrierConflicts;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.CopyChange;
+import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.InboundCopy.Phase;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -41,6 +44,19 @@ public final class CopyRun implements AutoCloseable {
     return target.placement().history().show().join().getCopy();
   }
 
+  /** Returns the GC barriers of all processes that have migrated into a namespace. */
+  public static List<HeldBarrier> migrationBarriers(QuorateClient target) {
+    return target.placement().history().show().join().getBarriersList().stream()
+        .filter(barrier -> BarrierConflicts.isMigration(barrier.getName()))
+        .toList();
+  }
+
+  public static void releaseMigrationBarriers(QuorateClient target) {
+    migrationBarriers(target)
+        .forEach(
+            barrier -> target.placement().history().release(barrier.getName()).join());
+  }
+
   /**
    * Closes the namespace of a client, or takes it over. A cluster of an older version stays open,
    * with a warning.
@@ -54,7 +70,7 @@ public final class CopyRun implements AutoCloseable {
       InboundCopy.Builder next,
       Consumer<String> progress) {
     Retries retries = new Retries(progress);
-    if (!canClose(target, retries)) {
+    if (!reaches(target, Protocol.CLOSED_COPIES, retries)) {
       progress.accept("warning: the cluster is below feature level " + Protocol.CLOSED_COPIES
           + " and serves its keys while they are incomplete: keep its clients away");
       return withoutClosing(target);
@@ -72,12 +88,11 @@ public final class CopyRun implements AutoCloseable {
   }
 
   /** A cluster that has just started raises its level within seconds. */
-  private static boolean canClose(QuorateClient target, Retries retries) {
+  static boolean reaches(QuorateClient target, int level, Retries retries) {
     long deadlineNanos = System.nanoTime() + LEVEL_TIMEOUT.toNanos();
-    while (retries.join(target.placement().oracle()::current).featureLevel()
-        < Protocol.CLOSED_COPIES) {
+    while (retries.join(target.placement().oracle()::current).featureLevel() < level) {
       long supported = retries.join(target.placement()::members).getEnvelope().getFeatureLevel();
-      if (supported < Protocol.CLOSED_COPIES || System.nanoTime() - deadlineNanos > 0) {
+      if (supported < level || System.nanoTime() - deadlineNanos > 0) {
         return false;
       }
       LockSupport.parkNanos(LEVEL_POLL.toNanos());
@@ -117,6 +132,31 @@ public final class CopyRun implements AutoCloseable {
   public void enter(Phase phase) {
     if (hasClosed() && phase != state.getPhase()) {
       apply(changeTo(phase));
+    }
+  }
+
+  /**
+   * Returns the change that opens the namespace after a complete restore.
+   *
+   * @param firstRevision the first one after those of the source
+   */
+  public CopyChange completion(long firstRevision) {
+    return change(
+        state,
+        state.toBuilder().setPhase(Phase.OPEN).setFirstRevision(firstRevision).build());
+  }
+
+  /** Applies the {@link #completion}. May be repeated. */
+  public void complete(long firstRevision) {
+    if (hasClosed()) {
+      apply(completion(firstRevision));
+    }
+  }
+
+  /** Opens the namespace, which is no copy of the source. May be repeated. */
+  public void giveUp() {
+    if (hasClosed()) {
+      apply(change(state, state.toBuilder().setPhase(Phase.OPEN).clearSource().build()));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.changes.ChangeBatch;
 import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.watch.WatchEvent;
@@ -16,10 +17,13 @@ import io.quorate.datamove.storage.StorageException;
 import io.quorate.model.Bytes;
 import io.quorate.testing.FileSyncs;
 import io.quorate.testing.Seeds;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -113,6 +117,35 @@ class ChangeFilesTest {
     out.close();
     assertThat(listed).hasSize(1);
     assertThat(read(store, listed)).isEmpty();
+  }
+
+  @Test
+  void onlyTheLastBlockOfAGrowingFileCanBeTorn(@TempDir Path directory) throws IOException {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    content.writeBytes(BackupBlock.magic());
+    upTo(3).forEach(revision -> content.writeBytes(BackupBlock.encode(records(revision))));
+    int lastBlock = content.size() - BackupBlock.encodedBytes(records(3));
+    Path file = directory.resolve(ChangeFile.growingName(0));
+    ArchiveStore store = new ArchiveStore(new DirectoryStorage(directory));
+
+    for (int at = 0; at < content.size(); at++) {
+      byte[] flipped = content.toByteArray();
+      flipped[at] ^= (byte) (1 << at % 8);
+      Files.write(file, flipped);
+      if (at < lastBlock) {
+        assertThat(store.hasCorruptGrowingFile()).isTrue();
+        assertThatThrownBy(() -> read(store)).hasMessageContainingAll("corrupt", "--to-revision");
+        // The next start of the archive must not hide it.
+        assertThat(store.recover()).contains(3L);
+        assertThatThrownBy(() -> read(store)).hasMessageContaining("corrupt");
+        Files.delete(directory.resolve(store.changes().get(0).name()));
+      } else {
+        assertThat(read(store)).isEqualTo(upTo(2));
+      }
+      Files.write(file, Arrays.copyOf(content.toByteArray(), at));
+      assertThat(store.hasCorruptGrowingFile()).isFalse();
+      assertThat(read(store)).hasSize(Math.max(0, at - 8) / BackupBlock.encodedBytes(records(1)));
+    }
   }
 
   @Test

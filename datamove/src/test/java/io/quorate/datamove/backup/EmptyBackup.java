@@ -8,7 +8,11 @@ public final class EmptyBackup {
   private EmptyBackup() {}
 
   public static void write(FileStorage place, long revision) {
+    write(place, revision, "1");
+  }
+
+  public static void write(FileStorage place, long revision, String cluster) {
     BackupStore.create(place)
-        .finish(new Manifest(Manifest.FORMAT, "1", revision, 0, 0, List.of(), List.of()));
+        .finish(new Manifest(Manifest.FORMAT, cluster, revision, 0, 0, List.of(), List.of()));
   }
 }

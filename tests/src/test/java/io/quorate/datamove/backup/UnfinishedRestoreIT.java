@@ -15,9 +15,11 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.kv.RemovalWait;
 import io.quorate.client.placement.HealthQuery;
 import io.quorate.datamove.Restore;
 import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.health.Problem;
@@ -25,20 +27,26 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.ClusterCounters;
 import io.quorate.proto.InboundCopy;
+import io.quorate.proto.RebuildRequest;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrpc;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.store.placement.MessageFile;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What clients and operators find while a restore has not finished. */
 class UnfinishedRestoreIT {
@@ -185,8 +193,9 @@ class UnfinishedRestoreIT {
       assertServes(client, Source.whole(900).kvs());
 
       // A repetition leaves the cluster to its clients.
-      Source watched = new Source(900, () -> client.count(KeyRange.ALL).join());
-      restore(watched, client).resume(true).run();
+      client.delete(Source.whole(900).kvs().get(1).key()).join();
+      restore(Source.killed(900), client).resume(true).run();
+      assertThat(client.count(KeyRange.ALL).join()).isEqualTo(KEYS - 1);
     }
   }
 
@@ -262,8 +271,8 @@ class UnfinishedRestoreIT {
       client.put(Bytes.utf8("new"), Bytes.utf8("value")).join();
       BackupBarrier.ofRestore(client).close();
 
-      assertThatThrownBy(restore(Source.whole(900), client).resume(true)::run)
-          .hasMessageContaining("another client writes");
+      assertThatThrownBy(restore(Source.whole(800), client).resume(true)::run)
+          .hasMessageContaining("no restore is unfinished");
 
       IncompleteCopy.discard(client, line -> {});
       assertThat(client.count(KeyRange.ALL).join()).isEqualTo(KEYS + 1);
@@ -280,6 +289,92 @@ class UnfinishedRestoreIT {
       assertThatThrownBy(restore(givenUp, client)::run)
           .hasMessageContaining(InboundCopies.SUPERSEDED);
       assertServes(client, givenUp.kvs().subList(0, KEYS / 2));
+      assertThatThrownBy(restore(Source.whole(900), client).resume(true)::run)
+          .hasMessageContaining("no restore is unfinished");
+    }
+  }
+
+  private static void compactAll(QuorateClient client) {
+    client.placement().history().raiseRevision(100_000).join();
+    long revision = client.snapshot().join().revision();
+    client.compact(revision).join();
+    new RemovalWait(client.placement(), revision, Duration.ofMinutes(1)).run().join();
+  }
+
+  /** Garbage collection gets its chance between the two files. */
+  private static void assertIsRestored(QuorateClient client) {
+    Source source = new Source(
+        900,
+        () -> await()
+            .during(Duration.ofSeconds(2))
+            .until(() -> client.placement().history().show().join().getFloor() == 1));
+    restore(source, client).run();
+    assertServes(client, source.kvs());
+  }
+
+  @Test
+  void compactedClusterAndNamespaceWithoutKeysTakeARestore() {
+    try (EmbeddedCluster cluster = start()) {
+      cluster.client().namespaces().create("shop").join();
+      for (QuorateClient client : List.of(cluster.client(), cluster.client().namespace("shop"))) {
+        compactAll(client);
+        assertIsRestored(client);
+      }
+    }
+  }
+
+  @Test
+  void clusterWithItsOwnHistoryIsRefusedBeforeItIsClosed() {
+    try (EmbeddedCluster cluster = start()) {
+      QuorateClient client = cluster.client();
+      client.placement().history().raiseRevision(10_000).join();
+      Bytes last = Source.whole(900).kvs().get(KEYS - 1).key();
+      client.put(last, last).join();
+      client.delete(last).join();
+      assertThatThrownBy(restore(Source.whole(900), client)::run)
+          .hasMessageContainingAll("has deleted key", "new cluster");
+      compactAll(client);
+      assertThatThrownBy(restore(Source.whole(900), client)::run)
+          .hasMessageContainingAll("has compacted", "new cluster");
+      assertThat(CopyRun.stateOf(client)).isEqualTo(InboundCopy.getDefaultInstance());
+
+      Source later = Source.whole(900_000);
+      restore(later, client).run();
+      assertServes(client, later.kvs());
+    }
+  }
+
+  @Test
+  void clusterStaysClosedThroughARebuildOfPd(@TempDir Path directory) {
+    AtomicBoolean rebuilds = new AtomicBoolean();
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .stores(1)
+        .dataDir(directory)
+        .configurePds(config -> rebuilds.get() ? config.withRebuild("first") : config)
+        .start()) {
+      QuorateClient client = cluster.client();
+      assertThatThrownBy(restore(Source.killed(900), client)::run).hasMessage("killed");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> new MessageFile<>("counters", ClusterCounters.parser())
+              .read(directory.resolve("store-1"))
+              .filter(counters -> counters.getCopies().getClosedCount() == 1)
+              .isPresent());
+      cluster.stopPd(1);
+      cluster.killStore(1);
+      new DirectoryStorage(directory.resolve("pd-1")).deleteAll();
+      rebuilds.set(true);
+      cluster.startPd(1);
+      cluster.startStore(1);
+      RebuildRequest finish = RebuildRequest.newBuilder().setFinish(true).build();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> client.placement().recovery().rebuild(finish).join().getFinished());
+
+      assertSdkIsRefused(client);
+      restore(Source.whole(900), client).resume(true).run();
+      assertServes(client, Source.whole(900).kvs());
     }
   }
 

@@ -20,6 +20,7 @@ import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.kv.RemovalWait;
 import io.quorate.client.lease.LeaseStatus;
 import io.quorate.client.lease.Session;
 import io.quorate.client.migration.EtcdChannel;
@@ -235,6 +236,39 @@ class MigrationIT {
     }
   }
 
+  @Test
+  void aCompactedClusterWithoutKeysTakesAMigrationWhoseBarrierFollowsEtcd() throws Exception {
+    Optional<Path> program = EtcdProcess.installed();
+    assumeTrue(program.isPresent(), "etcd is not installed");
+    try (EtcdProcess etcd = EtcdProcess.start(program.get(), directory, FreePorts.take(2));
+        EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();
+        EtcdClient source = client(etcd)) {
+      QuorateClient target = cluster.client();
+      target.compact(target.placement().history().raiseRevision(100_000).join()).join();
+      KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(etcd.channel());
+      fill(kv, 0);
+      long filled =
+          kv.range(RangeRequest.newBuilder().setKey(key(0)).build()).getHeader().getRevision();
+
+      Future<MigrationLoop.Opened> following =
+          migrate(target, source, false, new CopyOnWriteArrayList<>());
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> target.placement().history().show().join().getFloor() == filled);
+      following.cancel(true);
+
+      var unused = kv.deleteRange(
+          DeleteRangeRequest.newBuilder().setKey(key(200)).setRangeEnd(key(250)).build());
+      long last = migrate(target, source, true, new CopyOnWriteArrayList<>())
+          .get(2, TimeUnit.MINUTES)
+          .revision();
+      assertThat(keysAt(target, target.snapshot().join().revision())).isEqualTo(keys(kv, last));
+      assertThat(target.placement().history().show().join().getBarriersList()).isEmpty();
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
   /**
    * Goes through the steps of a cut-over by hand, with a process that dies in the middle of the
    * first one.
@@ -322,7 +356,10 @@ class MigrationIT {
         EtcdClient client = client(etcd);
         EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start()) {
       BlockingClient target = cluster.client().blocking();
-      target.compact(target.put(MigrationKeys.gateway("early"), Bytes.utf8("0")).revision());
+      long revision =
+          target.put(MigrationKeys.gateway("early"), Bytes.utf8("0")).revision();
+      target.compact(revision);
+      new RemovalWait(cluster.client().placement(), revision, TIMEOUT).run().join();
 
       assertThatThrownBy(loop(cluster.client(), client, true)::run)
           .hasMessageContaining("run migrate before its forwarding gateways");
