@@ -90,7 +90,7 @@ class RebuildCountersTest {
   }
 
   @Test
-  void theNewestStoreSaysWhetherARestoreIsUnfinished() {
+  void theNewestStoreDecidesWhetherARestoreIsUnfinished() {
     ClusterImage before =
         first.with(new RaiseFeatureLevel(Protocol.LASTING_COPIES)).image();
     ClusterImage closed = entering(before, InboundCopy.Phase.COPYING);

@@ -1,0 +1,348 @@
+package io.quorate.cli.disaster;
+
+import io.quorate.datamove.archive.ArchiveSource;
+import java.util.Collection;
+import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.ChildJvm;
+import io.quorate.cli.Quorate;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.archive.NamespaceArchives;
+import io.quorate.datamove.storage.DirectoryStorage;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.storage.S3Server;
+import io.quorate.datamove.storage.StorageException;
+import io.quorate.datamove.transfer.RestoredSource;
+import io.quorate.placement.history.HistoryLimits;
+import io.quorate.placement.history.Retention;
+import io.quorate.testing.Seeds;
+import io.quorate.testing.StartsProcesses;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A site fails, an old standby takes over, and the old site returns, all by the real commands. Odd
+ * seeds archive to a disk, and even ones to S3. Frozen processes return at a random step.
+ */
+@StartsProcesses
+class DisasterIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Pattern RESTORED = Pattern.compile("restoring revision (\\d+)");
+  private static final String WAY_ON =
+      "(?s).*(--to-revision|--resume|another copy|empty directory|out of the archive).*";
+
+  /** Compacts all but the last second. */
+  private static final HistoryLimits SHORT =
+      new HistoryLimits(new Retention(Retention.Mode.PERIODIC, 1_000), 50, 100, 50);
+
+  private static final HistoryLimits LONG =
+      HistoryLimits.of(new Retention(Retention.Mode.PERIODIC, 3_600_000));
+
+  private record Ended(int exitCode, String text) {
+    long revision() {
+      Matcher line = RESTORED.matcher(text);
+      assertThat(line.find()).as(text).isTrue();
+      return Long.parseLong(line.group(1));
+    }
+
+    Ended ok() {
+      assertThat(exitCode).as(text).isEqualTo(ExitCode.OK);
+      return this;
+    }
+
+    void assertNamesAWayOn() {
+      assertThat(exitCode).as(text).isNotIn(ExitCode.OK, ExitCode.FAILED);
+      assertThat(text).matches(WAY_ON);
+    }
+  }
+
+  @TempDir
+  Path directory;
+
+  private final List<Process> processes = new ArrayList<>();
+
+  /** The frozen processes, each with the number of steps until it returns. */
+  private final Map<Process, Integer> frozen = new LinkedHashMap<>();
+
+  private Random random;
+  private Optional<S3Server> s3 = Optional.empty();
+
+  @AfterEach
+  void stop() throws Exception {
+    for (Process process : processes) {
+      process.destroyForcibly().waitFor();
+    }
+    if (s3.isPresent()) {
+      s3.get().stop();
+    }
+  }
+
+  @Seeds(2)
+  void whatVerifiesIsRestoredExactly(long seed) throws Exception {
+    random = new Random(new SplittableRandom(seed).nextLong());
+    s3 = seed % 2 == 0 ? Optional.of(new S3Server(directory)) : Optional.empty();
+    try (Site old = new Site(random, LONG);
+        Site standby = new Site(random, SHORT)) {
+      restart(standby);
+      Process oldArchive = runUntilTheDisaster(old);
+      if (random.nextBoolean()) {
+        // As release 0.8 did by itself.
+        standby
+            .in("default")
+            .compact(standby.in("default").snapshot().join().revision())
+            .join();
+      }
+      failOver(old, standby);
+
+      Process newArchive = start("archive", place("archive"), "--all-namespaces", standby.pd());
+      awaitArchived(standby, 2);
+      step(old);
+      standby.addUser("blog", "new");
+      awaitArchived(standby, 2);
+      standby.write(20);
+      step(old);
+      run("archive", place("archive"), "--all-namespaces", old.pd()).assertNamesAWayOn();
+      while (!frozen.isEmpty()) {
+        step(old);
+      }
+      assertThat(oldArchive.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      long last = awaitArchived(standby, 2);
+      assertThat(newArchive.isAlive()).isTrue();
+      newArchive.destroyForcibly().waitFor();
+      standby.assertEqualsModel();
+
+      run("backup", place("backup"), "--all-namespaces", standby.pd()).ok();
+      corruptEachKind("backup");
+      restoreAfterCorruption(standby, last);
+    }
+  }
+
+  private static void restart(Site site) {
+    site.cluster.stopStore(1);
+    site.cluster.stopPd(1);
+    site.cluster.startPd(1);
+    site.cluster.startStore(1);
+    site.cluster.awaitReady(TIMEOUT);
+  }
+
+  private Process runUntilTheDisaster(Site site) throws Exception {
+    site.cluster.client().namespaces().create("shop").join();
+    site.cluster.client().namespaces().create("blog").join();
+    site.addUser("shop", "bob");
+    site.write(20);
+    Process archive = start("archive", place("archive"), "--all-namespaces", site.pd());
+    awaitArchived(site, 1);
+    site.addUser("blog", "alice");
+    awaitArchived(site, 1);
+    site.write(random.nextInt(20));
+    freeze(archive);
+    return archive;
+  }
+
+  /** The first restore freezes when it has opened a tenant, which then changes its data. */
+  private void failOver(Site old, Site standby) throws Exception {
+    step(old);
+    String bump = "--bump-revision=" + (random.nextBoolean() ? 0 : 1_000_000);
+    Process first = start("restore", place("archive"), "--all-namespaces", bump, standby.pd());
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> !first.isAlive()
+            || standby.cluster.client().namespaces().list().join().stream()
+                .anyMatch(one -> RestoredSource.isComplete(one.getInfo().getCopy())));
+    signal("-STOP", first);
+    long revision = new Ended(0, Files.readString(log(first))).revision();
+    standby.inherit(old, revision);
+    standby.deleteUser("shop", "bob");
+    standby.write("shop");
+
+    String same = "--to-revision=" + revision;
+    run("restore", place("archive"), "--all-namespaces", "--resume", same, bump, standby.pd())
+        .ok();
+    frozen.put(first, random.nextInt(3));
+    standby.assertEqualsModel();
+    step(old);
+  }
+
+  private void restoreAfterCorruption(Site source, long last) throws IOException {
+    List<Path> refused = corruptEachKind("archive");
+    run("verify", place("archive")).ok();
+    try (Site target = new Site(random, LONG)) {
+      Path file = refused.get(random.nextInt(refused.size()));
+      byte[] before = flip(file);
+      Ended restore = run("restore", place("archive"), "--all-namespaces", target.pd());
+      if (restore.exitCode() != ExitCode.OK) {
+        restore.assertNamesAWayOn();
+        Files.write(file, before);
+        long revision = RESTORED.matcher(restore.text()).find() ? restore.revision() : last;
+        String same = "--to-revision=" + revision;
+        restore =
+            run("restore", place("archive"), "--all-namespaces", "--resume", same, target.pd());
+      }
+      assertThat(restore.ok().revision()).isGreaterThanOrEqualTo(last);
+      target.inherit(source, restore.revision());
+      target.assertEqualsModel();
+    }
+  }
+
+  /**
+   * Flips a bit in one file of each kind. A flip that the command {@code verify} accepts stays, so
+   * that the restore meets it.
+   *
+   * @return the files whose flips were refused, and undone
+   */
+  private List<Path> corruptEachKind(String name) throws IOException {
+    Map<String, List<Path>> kinds = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(files(name))) {
+      files
+          .filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+          .sorted()
+          .forEach(file -> kinds
+              .computeIfAbsent(
+                  file.getFileName().toString().replaceAll("-[-0-9a-f]+\\.", "."),
+                  kind -> new ArrayList<>())
+              .add(file));
+    }
+    List<Path> refused = new ArrayList<>();
+    for (List<Path> files : kinds.values()) {
+      Path file = files.get(random.nextInt(files.size()));
+      byte[] before = flip(file);
+      Ended verify = run("verify", place(name));
+      if (verify.exitCode() != ExitCode.OK) {
+        verify.assertNamesAWayOn();
+        Files.write(file, before);
+        refused.add(file);
+      } else {
+        assertThat(name).as("%s is part of a backup", file).isEqualTo("archive");
+      }
+    }
+    return refused;
+  }
+
+  private byte[] flip(Path file) throws IOException {
+    byte[] before = Files.readAllBytes(file);
+    byte[] after = before.clone();
+    // The last byte of a manifest is a line break, which may become another blank.
+    after[random.nextInt(after.length - 1)] ^= (byte) (1 << random.nextInt(8));
+    Files.write(file, after);
+    return before;
+  }
+
+  /** Waits until a timeline restores all writes so far, and returns their last revision. */
+  private long awaitArchived(Site site, int timeline) {
+    FileStorage archive = s3.map(server -> server.storage("archive"))
+        .orElseGet(() -> new DirectoryStorage(files("archive")));
+    long last = site.write(Site.NAMESPACES.size());
+    String list = timeline == 1 ? "_archives.json" : "_archives-" + timeline + ".json";
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .pollInSameThread()
+        .ignoreExceptionsMatching(
+            e -> e instanceof BackupException || e instanceof StorageException)
+        .until(() -> {
+          // Without a change, an archive in S3 records its revision only once a minute.
+          site.write(Site.NAMESPACES.size());
+          NamespaceArchives archives = new NamespaceArchives(archive);
+          if (!Files.exists(files("archive").resolve(list))) {
+            return false;
+          }
+          long revision = archives.lastRevision();
+          Collection<NamespaceArchives.Archived> all =
+              archives.at(revision, line -> {}).restorable().values();
+          return revision > last + Site.NAMESPACES.size()
+              && all.size() == Site.NAMESPACES.size()
+              && all.stream()
+                  .allMatch(one -> users(archive.folder(one.folder()), revision)
+                      .equals(site.users(one.namespace().name())));
+        });
+    return last;
+  }
+
+  private static Set<String> users(FileStorage archive, long revision) {
+    try (ArchiveSource source = ArchiveSource.at(archive, revision)) {
+      return source.auth().orElseThrow().users().keySet();
+    }
+  }
+
+  /** The old site takes writes that nothing must restore, and some frozen processes return. */
+  private void step(Site old) throws IOException, InterruptedException {
+    old.write(6);
+    frozen.replaceAll((process, steps) -> steps - 1);
+    for (Process process : List.copyOf(frozen.keySet())) {
+      if (frozen.get(process) < 0) {
+        frozen.remove(process);
+        signal("-CONT", process);
+      }
+    }
+  }
+
+  private void freeze(Process process) throws IOException, InterruptedException {
+    signal("-STOP", process);
+    frozen.put(process, random.nextInt(5));
+  }
+
+  private static void signal(String signal, Process process)
+      throws IOException, InterruptedException {
+    // It fails only for a process that has ended.
+    new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
+        .start()
+        .waitFor();
+  }
+
+  private Path files(String name) {
+    return directory.resolve(s3.isPresent() ? "objects/" + S3Server.BUCKET + "/" + name : name);
+  }
+
+  private String place(String name) {
+    return s3.isPresent() ? "s3://" + S3Server.BUCKET + "/" + name : files(name).toString();
+  }
+
+  private List<String> line(String... arguments) {
+    List<String> line = new ArrayList<>(List.of(arguments));
+    s3.ifPresent(server -> line.add("--s3-endpoint=" + server.endpoint()));
+    return line;
+  }
+
+  private Ended run(String... arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    int exitCode = Quorate.execute(out, out, line(arguments).toArray(String[]::new));
+    return new Ended(exitCode, text.toString());
+  }
+
+  private Process start(String... arguments) throws IOException {
+    Process process = new ProcessBuilder(
+            ChildJvm.command(S3Server.jvmOptions(directory), line(arguments)))
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve(processes.size() + ".log").toFile())
+        .start();
+    processes.add(process);
+    return process;
+  }
+
+  private Path log(Process process) {
+    return directory.resolve(processes.indexOf(process) + ".log");
+  }
+}
