@@ -23,7 +23,8 @@ final class RestoredHistory {
    * @param barrier revision of the restore's GC barrier
    * @param open whether clients may have deleted keys
    */
-  static void requireAccepted(TargetHistory history, long barrier, BackupSource source, boolean open) {
+  static void requireAccepted(
+      TargetHistory history, long barrier, BackupSource source, boolean open) {
     history.awaitBarrier(barrier);
     boolean collected = barrier > TargetHistory.FIRST_REVISION || !history.isKept(barrier);
     Map<Bytes, Long> deleted = open ? history.deletions() : Map.of();

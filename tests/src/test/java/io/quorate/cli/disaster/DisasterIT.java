@@ -1,8 +1,5 @@
 package io.quorate.cli.disaster;
 
-import io.quorate.datamove.archive.ArchiveSource;
-import java.util.Collection;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +7,7 @@ import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.archive.ArchiveSource;
 import io.quorate.datamove.archive.NamespaceArchives;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
@@ -27,11 +25,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
