@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: "Regions without a leader, whose keys cannot be read or written: {{ $value }}"
           action: "Start the stores that are down ('quorate store list'). If they are lost for good, follow docs/recovery.md."
+      - alert: QuorateStoreSick
+        expr: max by (job) (max_over_time(quorate_pd_stores_sick[2m])) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "Stores that keep pausing, or have far less CPU time or a slower disk than the others: {{ $value }}"
+          action: "Run 'quorate status', which names each store and its symptom. They receive no leaders, but the cluster is slow if another store fails."
       - alert: QuorateNoPlacementLeader
         expr: sum by (job) (quorate_pd_leading) < 1 or absent(quorate_pd_leading)
         for: 30s

@@ -12,6 +12,7 @@ tests:
       - {series: 'quorate_pd_regions_leaderless{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_pd_regions_readonly{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_pd_disk_full{job="db",instance="pd1"}', values: 0x120}
+      - {series: 'quorate_pd_stores_sick{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_disk_stalled{job="db",instance="s1"}', values: 0x120}
       - {series: 'quorate_disk_stalls_total{job="db",instance="s1"}', values: 1x120}
       - {series: 'quorate_store_placement_silence_seconds{job="db",instance="s1"}', values: 1x120}
@@ -38,6 +39,7 @@ tests:
       - {series: 'quorate_pd_regions_leaderless{job="db",instance="pd1"}', values: 0x100 4x20}
       - {series: 'quorate_pd_regions_readonly{job="db",instance="pd1"}', values: 0x100 4x20}
       - {series: 'quorate_pd_disk_full{job="db",instance="pd1"}', values: 0x100 1x20}
+      - {series: 'quorate_pd_stores_sick{job="db",instance="pd1"}', values: 0x100 1x20}
       - {series: 'quorate_disk_stalled{job="db",instance="s1"}', values: 0x100 1x20}
       - {series: 'quorate_disk_stalls_total{job="db",instance="pd1"}', values: 0x105 1x15}
       - {series: 'quorate_store_placement_silence_seconds{job="db",instance="s1"}', values: 1x100 60x20}
@@ -67,6 +69,7 @@ tests:
           - {labels: '{alertname="QuorateRegionsReadOnly"}', value: 1}
           - {labels: '{alertname="QuorateDiskFillsUp"}', value: 1}
           - {labels: '{alertname="QuoratePlacementDiskFull"}', value: 1}
+          - {labels: '{alertname="QuorateStoreSick"}', value: 1}
           - {labels: '{alertname="QuorateDiskStalled"}', value: 2}
           - {labels: '{alertname="QuorateSlowDisk"}', value: 1}
           - {labels: '{alertname="QuorateSlowWrites"}', value: 1}

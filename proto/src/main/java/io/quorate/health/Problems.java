@@ -46,9 +46,10 @@ final class Problems {
       problems.addGaps(regions, stores);
     }
     problems.addRegions(regions, totals);
+    SickStores sick = SickStores.of(cluster.getStoresList());
     stores.ids().stream()
         .filter(id -> !stores.isGone(id))
-        .forEach(id -> problems.addStore(stores, id));
+        .forEach(id -> problems.addStore(stores, sick, id));
     cluster.getStoresList().stream()
         .filter(ClosedClientPorts.of(cluster.getStoresList())::includes)
         .forEach(problems::addClosedClientPort);
@@ -148,7 +149,7 @@ final class Problems {
     }
   }
 
-  private void addStore(Stores stores, long id) {
+  private void addStore(Stores stores, SickStores sick, long id) {
     StoreStatus store = stores.status(id);
     String name = "store " + id;
     String why = "quorate store why " + id;
@@ -181,6 +182,10 @@ final class Problems {
               + ": check its peer port",
           why);
     }
+    // The other stores serve for it, so it must not block an upgrade or a restart.
+    sick.symptom(store.getStats())
+        .ifPresent(symptom -> found.add(
+            new Problem(Severity.WARNING, name + " is sick: " + symptom, why, /* early= */ true)));
     addDisk(id, store.getStats());
     for (String account : store.getStats().getRequests().getRefusingAccountsList()) {
       // One client can cause this, so it must not block an upgrade or a restart.

@@ -104,6 +104,21 @@ class ClusterHealthTest {
   }
 
   @Test
+  void aSickStoreIsNamedAndTheClusterStaysHealthy() {
+    servers(3);
+    for (int id = 1; id <= 3; id++) {
+      store(id).getStatsBuilder().setUptimeMs(60_000);
+    }
+    store(2).getStatsBuilder().setProcessorLimit(50);
+    assertThat(health().problems())
+        .extracting(Problem::message)
+        .singleElement()
+        .asString()
+        .startsWith("store 2 is sick: its CPU limit is 5 %");
+    assertThat(health().isHealthy()).isTrue();
+  }
+
+  @Test
   void anAccountThatKeepsRefusingIsNamed() {
     servers(3);
     region(1, 2, 3);
