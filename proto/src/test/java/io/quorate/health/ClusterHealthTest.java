@@ -106,6 +106,7 @@ class ClusterHealthTest {
   @Test
   void aSickStoreIsNamedAndTheClusterStaysHealthy() {
     servers(3);
+    region(1, 2, 3);
     for (int id = 1; id <= 3; id++) {
       store(id).getStatsBuilder().setUptimeMs(60_000);
     }
