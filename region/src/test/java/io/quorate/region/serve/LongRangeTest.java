@@ -97,10 +97,13 @@ class LongRangeTest {
   }
 
   @Test
-  void aBackgroundPageIsShortOnlyWhileClientsWait() {
+  void aBackgroundPageIsShorterWhileClientsAreActiveAndShortestWhileTheyWait() {
+    assertThat(keysOfABackgroundPage()).isEqualTo(KEYS);
+
     region.get("a");
     region.log.endBarrier();
-    assertThat(keysOfABackgroundPage()).isEqualTo(KEYS);
+    int whileClientsAreActive = keysOfABackgroundPage();
+    assertThat(whileClientsAreActive).isBetween(KEYS / 4, KEYS - 1);
 
     for (int i = 0; i < 100; i++) {
       region.get("a");
@@ -108,7 +111,7 @@ class LongRangeTest {
     while (region.responses.stream().filter(Response::hasGet).count() < 100) {
       region.log.endBarrier();
     }
-    assertThat(keysOfABackgroundPage()).isBetween(1, KEYS / 2);
+    assertThat(keysOfABackgroundPage()).isBetween(1, whileClientsAreActive / 3);
   }
 
   @Test
