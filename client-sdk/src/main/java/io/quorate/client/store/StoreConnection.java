@@ -103,7 +103,18 @@ public final class StoreConnection implements AutoCloseable {
       Envelope envelope,
       StoreLimits limits,
       Executor executor) {
-    this(store, channel, envelope, limits, executor, new ClientLoad(), LeaderSearch.NONE);
+    this(store, channel, envelope, limits, executor, new ClientLoad());
+  }
+
+  /** Creates a connection whose requests wait for a silent store until their deadlines. */
+  public StoreConnection(
+      StoreDescriptor store,
+      LoopChannel channel,
+      Envelope envelope,
+      StoreLimits limits,
+      Executor executor,
+      ClientLoad load) {
+    this(store, channel, envelope, limits, executor, load, LeaderSearch.NONE);
   }
 
   /**

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 @Internal
 public final class PeerLink {
+  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
   /** Number of mailboxes that handle the responses of different groups in parallel. */
   private static final int LANES = 4;
@@ -160,6 +162,23 @@ public final class PeerLink {
       return;
     }
     confirms.requestConfirmation(request, round, onResponse);
+  }
+
+  /** @deprecated pass the round, so that a late request does not replace a newer one */
+  @Deprecated
+  public void confirm(GroupTerm request, Consumer<Boolean> onResponse) {
+    confirm(request, /* round= */ 0, onResponse);
+  }
+
+  /**
+   * Returns whether the store can be reached, and no ReadIndex request has waited for an unusually
+   * long time.
+   *
+   * @deprecated ask all voters, so that a slow one delays nothing
+   */
+  @Deprecated
+  public boolean isPrompt() {
+    return stream.ensure() && confirms.pendingNanos() <= LATE_NANOS + 2 * roundTripNanos();
   }
 
   /** Returns the measured round-trip time; 0 if it is not known. */
