@@ -2,11 +2,14 @@ package io.quorate.bench.ycsb;
 
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.Schedule;
+import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
@@ -29,11 +32,12 @@ final class AsyncRun {
   private final RunControl control;
   private final Consumer<String> progress;
   private final Map<String, Recorder> latencies = new ConcurrentSkipListMap<>();
+  private final AtomicBoolean missedARecord = new AtomicBoolean();
   private long start;
   private long sampled;
   private long sampledCount;
 
-  /** @param progress receives a line for each status interval */
+  /** @param progress receives a line for each status interval, and warnings */
   AsyncRun(Phase phase, Timeline timeline, RunControl control, Consumer<String> progress) {
     this.control = control;
     this.phase = phase;
@@ -76,13 +80,15 @@ final class AsyncRun {
   private void sample() {
     long now = System.nanoTime();
     long count = 0;
+    long successes = 0;
     for (Map.Entry<String, Recorder> kind : latencies.entrySet()) {
       Histogram micros = kind.getValue().getIntervalHistogram();
       timeline.add(kind.getKey(), (sampled - start) / 1e9, (now - start) / 1e9, micros);
       count += micros.getTotalCount();
+      successes += kind.getKey().endsWith(FAILED) ? 0 : micros.getTotalCount();
     }
     long second = Math.round((now - start) / 1e9);
-    long rate = Math.round(count * 1e9 / Math.max(1, now - sampled));
+    long rate = Math.round(successes * 1e9 / Math.max(1, now - sampled));
     sampled = now;
     sampledCount += count;
     control.addRate(second, rate);
@@ -92,6 +98,11 @@ final class AsyncRun {
   }
 
   private void record(String kind, long nanos, @Nullable Throwable failure) {
+    if (failure != null
+        && Futures.cause(failure) instanceof NoSuchElementException
+        && !missedARecord.getAndSet(true)) {
+      progress.accept("quorate: warning: " + Records.MISSING);
+    }
     latencies
         .computeIfAbsent(failure == null ? kind : kind + FAILED, first -> new Recorder(3))
         .recordValue(nanos / 1000);

@@ -1,5 +1,6 @@
 package io.quorate.bench.ycsb;
 
+import java.util.Optional;
 import java.util.Properties;
 
 /**
@@ -56,6 +57,17 @@ record Phase(Kind kind, YcsbSettings settings, long warmupSeconds) {
     return searches && seconds() > 0
         ? Math.min(Integer.MAX_VALUE, seconds() * OPERATIONS_PER_SECOND_MAX)
         : Integer.MAX_VALUE;
+  }
+
+  /**
+   * Describes the requests of an update. Empty without updates, and for a binding of {@code --db}.
+   */
+  Optional<String> updateRule() {
+    boolean updates = settings.proportion("updateproportion") > 0
+        || settings.proportion("readmodifywriteproportion") > 0;
+    return !isLoad() && updates && settings.find("db").isEmpty()
+        ? Optional.of(UpdateRule.of(settings.properties()).description())
+        : Optional.empty();
   }
 
   boolean showsProgress() {

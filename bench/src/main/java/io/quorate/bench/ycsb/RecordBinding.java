@@ -8,6 +8,7 @@ import java.util.NoSuchElementException;
 import java.util.Properties;
 import java.util.Set;
 import java.util.Vector;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ import site.ycsb.Status;
 abstract class RecordBinding extends DB {
   private static final Logger LOG = LoggerFactory.getLogger(RecordBinding.class);
   private static final Object SHARED = new Object();
+  private static final AtomicBoolean MISSED_A_RECORD = new AtomicBoolean();
   private static @Nullable AsyncStore shared;
   private static @Nullable Records sharedRecords;
   private static int users;
@@ -114,7 +116,7 @@ abstract class RecordBinding extends DB {
         result.add(record);
       }
       // A scan begins at a record, so an empty result means that the load is missing.
-      return result.isEmpty() ? Status.NOT_FOUND : Status.OK;
+      return result.isEmpty() ? notFound() : Status.OK;
     });
   }
 
@@ -148,10 +150,17 @@ abstract class RecordBinding extends DB {
     } catch (RuntimeException e) {
       Throwable cause = Futures.cause(e);
       if (cause instanceof NoSuchElementException) {
-        return Status.NOT_FOUND;
+        return notFound();
       }
       LOG.warn("request failed: {}", cause.toString());
       return Status.ERROR;
     }
+  }
+
+  private static Status notFound() {
+    if (!MISSED_A_RECORD.getAndSet(true)) {
+      LOG.warn(Records.MISSING);
+    }
+    return Status.NOT_FOUND;
   }
 }

@@ -20,19 +20,21 @@ import site.ycsb.workloads.CoreWorkload;
  * Thread-safe.
  */
 final class Records {
+  static final String MISSING =
+      "records are missing: run 'load' first, with the same recordcount and table";
+
   private static final int UPDATE_ATTEMPTS = 10_000;
   private static final int CONNECTING_READS = 30;
 
   private final AsyncStore store;
-  private final boolean updatesAllFields;
+  private final UpdateRule updateRule;
 
   /** The threads or operations in flight of the run limit these queues. */
   private final KeyedQueues<Bytes> queues = new KeyedQueues<>();
 
   Records(AsyncStore store, Properties workload) {
     this.store = store;
-    this.updatesAllFields = Boolean.parseBoolean(workload.getProperty("writeallfields"))
-        || "1".equals(workload.getProperty("fieldcount"));
+    this.updateRule = UpdateRule.of(workload);
   }
 
   /** The keys of YCSB's default table have no prefix. Those of another begin with its name. */
@@ -84,26 +86,31 @@ final class Records {
     return store.put(key(table, key), RecordCodec.encode(fields));
   }
 
-  /**
-   * Replaces fields. If these are not all, the record is read, and written only if it has not
-   * changed meanwhile. So concurrent updates of other fields remain. Such updates of one record
-   * take turns in the order of their arrival, as in the SDK's {@code update}, and each is one
-   * write.
-   */
+  /** Replaces fields by the workload's {@link UpdateRule}. */
   CompletableFuture<?> update(String table, String key, Map<String, byte[]> fields) {
-    if (updatesAllFields) {
-      return insert(table, key, fields);
-    }
+    byte[] stored = key(table, key);
     Function<byte @Nullable [], byte[]> change = value -> {
       Map<String, byte[]> record = RecordCodec.decode(existing(value, key));
       record.putAll(fields);
       return RecordCodec.encode(record);
     };
-    byte[] stored = key(table, key);
-    KeyedQueues<Bytes>.Ticket ticket = queues.enter(Bytes.wrap(stored));
+    return switch (updateRule) {
+      case PUT -> insert(table, key, fields);
+      case GET_AND_PUT ->
+        store.get(stored).thenCompose(value -> store.put(stored, change.apply(value)));
+      case CONDITIONAL -> modifyInOrder(stored, change);
+    };
+  }
+
+  /**
+   * The updates of one record run in the order of their arrival, as in the SDK's {@code update}.
+   */
+  private CompletableFuture<?> modifyInOrder(
+      byte[] key, Function<byte @Nullable [], byte[]> change) {
+    KeyedQueues<Bytes>.Ticket ticket = queues.enter(Bytes.wrap(key));
     CompletableFuture<Boolean> updated = ticket.started().thenCompose(now -> {
       CompletableFuture<Boolean> done = new CompletableFuture<>();
-      modify(stored, change, UPDATE_ATTEMPTS, done);
+      modify(key, change, UPDATE_ATTEMPTS, done);
       return done;
     });
     Futures.onComplete(updated, (written, failure) -> ticket.end());

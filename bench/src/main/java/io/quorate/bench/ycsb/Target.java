@@ -7,6 +7,7 @@ import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -35,6 +36,9 @@ record Target(
   private static final Set<StoreState> RUNNING =
       EnumSet.of(StoreState.UP, StoreState.DRAINING, StoreState.MAINTENANCE);
 
+  /** A running store is unresponsive until it has connected to a new leader of PD. */
+  private static final long RECONNECT_MILLIS = 1500;
+
   /** Opens an asynchronous client, which the caller closes. */
   interface Opener {
     AsyncStore open() throws IOException, ReflectiveOperationException;
@@ -56,10 +60,15 @@ record Target(
         "Quorate's SDK",
         own(QuorateYcsb.class, connection.properties(), jvmOptions),
         () -> new AsyncStore.Sdk(connection.open()),
-        () -> client.placement().listStores().thenApply(stores -> (int) stores.stream()
-            .filter(store -> RUNNING.contains(store.getStore().getState()))
-            .count()),
+        () -> client.placement().listStores().thenApply(stores ->
+            (int) stores.stream().filter(Target::isRunning).count()),
         client::close);
+  }
+
+  /** PD changes the state of a lost store only after 10 s, which would mark the loss too late. */
+  static boolean isRunning(StoreStatus store) {
+    return RUNNING.contains(store.getStore().getState())
+        && !(store.getUnresponsive() && store.getSilenceMs() >= RECONNECT_MILLIS);
   }
 
   /** Connects by etcd's API, and checks that a server responds. */

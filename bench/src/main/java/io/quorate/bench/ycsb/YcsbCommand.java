@@ -354,8 +354,12 @@ public final class YcsbCommand implements Callable<Integer> {
     if (control.isStopped() && whole.isEmpty()) {
       return totals(phase, timeline, control);
     }
+    if (phase.isLoad()) {
+      // In a load, YCSB itself counts only the successes.
+      return whole;
+    }
     return phase.warmupSeconds() == 0 || !YcsbText.hasSuccess(whole)
-        ? whole
+        ? YcsbText.withRateOfSuccesses(whole)
         : timeline.export(phase.settings().percentiles()) + YcsbText.results(whole);
   }
 
@@ -389,7 +393,10 @@ public final class YcsbCommand implements Callable<Integer> {
     if (settings.exportsText()) {
       out.println(phase.isLoad() ? "-- load" : "-- run " + workload.name());
     }
-    out.print(printsTable(settings) ? YcsbText.table(measured, settings.percentiles()) : measured);
+    out.print(
+        printsTable(settings)
+            ? YcsbText.table(measured, settings.percentiles(), phase.updateRule())
+            : measured);
     out.flush();
     if (YcsbText.hasFailure(measured)) {
       report("Some operations failed: see the lines with a Return= value other than OK.");
@@ -413,9 +420,10 @@ public final class YcsbCommand implements Callable<Integer> {
     if (html != null) {
       Map<String, String> shown = settings.publishable();
       shown.put("client", target.client() + (async ? ", asynchronous" : ", YCSB's threads"));
+      phase.updateRule().ifPresent(rule -> shown.put("each update", rule));
       String name = settings.text(
           "label", (phase.isLoad() ? "load" : workload.name()) + " by " + target.client());
-      String table = YcsbText.table(measured, settings.percentiles());
+      String table = YcsbText.table(measured, settings.percentiles(), phase.updateRule());
       Files.writeString(html, ResultPage.of(List.of(RunResult.of(name, shown, table, timeline))));
     }
   }

@@ -64,6 +64,7 @@ final class YcsbProperties {
     add(rules, flag, "reportlatencyforeacherror spin.sleep hdrhistogram.fileoutput");
     add(rules, flag, "measurement.trackjvm measurement.histogram.verbose");
     add(rules, flag, "measurement.raw.no_summary");
+    add(rules, flag, UpdateRule.CONDITIONAL_PROPERTY);
     add(
         rules,
         oneOf("uniform zipfian latest hotspot sequential exponential"),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,6 +20,16 @@ final class YcsbText {
           + "|Maximum execution time specified.*|Maximum time elapsed.*|Stop requested.*|Still waiting for thread.*|Could not wait until max.*");
   private static final Pattern MEASUREMENT = Pattern.compile("\\[([^]]+)], ([^,]+), (\\S+)");
   private static final Pattern FAILURE = Pattern.compile("Return=(?!OK)");
+  private static final String OPERATION = "\\[(?:Hdr)?(?:READ|UPDATE|INSERT|SCAN|DELETE)";
+
+  /** In both patterns, the first group is present for failed operations, and the second counts. */
+  private static final Pattern STATUS_COUNT =
+      Pattern.compile(OPERATION + "(-(?!MODIFY)\\w+)?: Count=(\\d+)");
+
+  private static final Pattern RESULT_COUNT =
+      Pattern.compile(OPERATION + "], Return=(?:OK|(\\w+)), (\\d+)");
+  private static final Pattern RATE =
+      Pattern.compile("(?<=\\[OVERALL], Throughput\\(ops/sec\\), )\\S+");
 
   /** What {@code measurement.trackjvm} samples. YCSB exports these values as latencies. */
   private static final Map<String, String> JVM_SAMPLES = Map.of(
@@ -33,7 +44,10 @@ final class YcsbText {
       "GCS_TIME",
       "ms of collections per interval");
 
-  /** A status line: the operations since the start, and per second of the last interval. */
+  /**
+   * A status line: the operations since the start, and the successful ones per second of the last
+   * interval.
+   */
   record Status(long second, long operations, long rate) {}
 
   private YcsbText() {}
@@ -45,8 +59,26 @@ final class YcsbText {
         ? Optional.of(new Status(
             Long.parseLong(status.group(1)),
             Long.parseLong(status.group(2)),
-            Long.parseLong(status.group(3))))
+            Math.round(Long.parseLong(status.group(3)) * successfulShare(STATUS_COUNT, line))))
         : Optional.empty();
+  }
+
+  /** Returns what YCSB has exported for a run, with a rate that omits the failed operations. */
+  static String withRateOfSuccesses(String exported) {
+    double share = successfulShare(RESULT_COUNT, exported);
+    return RATE.matcher(exported)
+        .replaceFirst(rate -> Double.toString(Double.parseDouble(rate.group()) * share));
+  }
+
+  private static double successfulShare(Pattern counts, String text) {
+    long all = 0;
+    long failed = 0;
+    for (MatchResult kind : counts.matcher(text).results().toList()) {
+      long count = Long.parseLong(kind.group(2));
+      all += count;
+      failed += kind.group(1) == null ? 0 : count;
+    }
+    return failed == 0 ? 1 : (double) (all - failed) / all;
   }
 
   /** Removes the prefix that YCSB gives a kind when it measures in two ways at once. */
@@ -115,8 +147,12 @@ final class YcsbText {
         .collect(Collectors.joining());
   }
 
-  /** Returns a table of the measurements that YCSB has exported as text. */
-  static String table(String exported, List<Double> percentiles) {
+  /**
+   * Returns a table of the measurements that YCSB has exported as text.
+   *
+   * @param updates describes the requests of an update, if they are known
+   */
+  static String table(String exported, List<Double> percentiles, Optional<String> updates) {
     Map<String, Map<String, Double>> kinds = new LinkedHashMap<>();
     for (String line : exported.lines().toList()) {
       Matcher parts = MEASUREMENT.matcher(line);
@@ -156,6 +192,8 @@ final class YcsbText {
     });
     return table
         .append(failures)
+        .append(
+            updates.map(rule -> "each update: " + rule + System.lineSeparator()).orElse(""))
         .append(jvmSamples(kinds))
         .append(String.format(
             Locale.ROOT,

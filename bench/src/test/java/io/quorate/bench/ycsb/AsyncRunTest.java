@@ -3,6 +3,7 @@ package io.quorate.bench.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,7 +49,7 @@ class AsyncRunTest {
         5,
         0,
         4);
-    assertThat(YcsbText.table(measured, List.of()))
+    assertThat(YcsbText.table(measured, List.of(), Optional.empty()))
         .contains("read failed: 5", "\n0 operations per second");
   }
 }

@@ -42,6 +42,12 @@ class AsyncWorkloadTest {
     return workload(Phase.Kind.RUN, properties);
   }
 
+  private Records withConditionalUpdates() {
+    Properties properties = new Properties();
+    properties.setProperty(UpdateRule.CONDITIONAL_PROPERTY, "true");
+    return new Records(store, properties);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"uniform", "zipfian", "latest", "hotspot", "sequential", "exponential"})
   void noOperationDrawsARecordBeforeItsInsertIsDone(String distribution) {
@@ -80,8 +86,22 @@ class AsyncWorkloadTest {
   }
 
   @Test
-  void concurrentUpdatesOfDifferentFieldsBothRemain() {
+  void updatesOfOneRecordDoNotWaitForEachOtherAndKeepItsOtherFields() {
     Records records = new Records(store, new Properties());
+    store.values.put("t/k", RecordCodec.encode(Map.of("a", new byte[0], "b", new byte[] {7})));
+    for (byte i = 0; i < 100; i++) {
+      Futures.ignore(records.update("t", "k", Map.of("a", new byte[] {i})));
+    }
+    assertThat(store.writes).hasSize(100);
+    store.commit();
+    assertThat(RecordCodec.decode(records.read("t", "k").join()))
+        .containsExactlyInAnyOrderEntriesOf(Map.of("a", new byte[] {99}, "b", new byte[] {7}));
+    assertThat(records.update("t", "missing", Map.of())).isCompletedExceptionally();
+  }
+
+  @Test
+  void conditionalUpdatesOfDifferentFieldsBothRemain() {
+    Records records = withConditionalUpdates();
     store.values.put("t/k", RecordCodec.encode(Map.of("a", new byte[0], "b", new byte[0])));
     Futures.ignore(records.update("t", "k", Map.of("a", new byte[] {1})));
     Futures.ignore(records.update("t", "k", Map.of("b", new byte[] {2})));
@@ -91,8 +111,8 @@ class AsyncWorkloadTest {
   }
 
   @Test
-  void updatesOfOneRecordRunInOrder() {
-    Records records = new Records(store, new Properties());
+  void conditionalUpdatesOfOneRecordRunInOrder() {
+    Records records = withConditionalUpdates();
     store.values.put("t/k", RecordCodec.encode(Map.of("a", new byte[0])));
     for (byte i = 0; i < 100; i++) {
       Futures.ignore(records.update("t", "k", Map.of("a", new byte[] {i})));

@@ -3,6 +3,7 @@ package io.quorate.bench.ycsb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class YcsbTextTest {
@@ -42,6 +43,22 @@ class YcsbTextTest {
   }
 
   @Test
+  void ratesOmitFailedOperations() {
+    assertThat(YcsbText.status(
+            "10:00:02:000 2 sec: 900 operations; 400.5 current ops/sec; [READ: Count=100, Max=9]"
+                + " [READ-FAILED: Count=200] [UPDATE-NOT_FOUND: Count=100] [VERIFY: Count=100]"))
+        .contains(new YcsbText.Status(2, 900, 100));
+    assertThat(YcsbText.withRateOfSuccesses("""
+        [OVERALL], Throughput(ops/sec), 400.0
+        [READ], Return=OK, 100
+        [READ], Return=NOT_FOUND, 200
+        [UPDATE], Return=ERROR, 100
+        [VERIFY], Return=OK, 100
+        """))
+        .startsWith("[OVERALL], Throughput(ops/sec), 100.0\n");
+  }
+
+  @Test
   void tableHasOperationsFailuresAndThroughput() {
     String table = YcsbText.table("""
         [OVERALL], RunTime(ms), 2500
@@ -56,11 +73,12 @@ class YcsbTextTest {
         [READ], 99.9PercentileLatency(us), 8000
         [READ], Return=OK, 1000
         [READ], Return=ERROR, 2
-        """, List.of(50.0, 99.0, 99.9));
+        """, List.of(50.0, 99.0, 99.9), Optional.of("one put"));
     assertThat(table.replaceAll(" +", " ").lines().skip(1))
         .containsExactly(
             "read 1000 1.23 1.00 5.00 8.00 9.00",
             "read failed: 2 with Return=ERROR",
+            "each update: one put",
             "400 operations per second for 2.5 s");
   }
 }

@@ -164,6 +164,7 @@ class YcsbRunIT {
     assertThat(ResultPage.read(both)).hasSize(2).allSatisfy(result -> {
       assertThat(result.rate()).anyMatch(sample -> sample.value() > 0);
       assertThat(result.stores()).containsExactly(new Sample(0, 1));
+      assertThat(result.table()).contains("each update: a get and a put\n");
       assertThat(result.settings())
           .containsAllEntriesOf(Map.of("target", "200", "client", "Quorate's SDK, YCSB's threads"));
     });
@@ -172,7 +173,10 @@ class YcsbRunIT {
   @Test
   void aRunWithoutItsLoadFails() {
     String run = "run --async --operations 5 -p table=none --workload c";
-    assertThat(ycsb(ExitCode.NO, run)).contains("read failed: 5");
+    assertThat(ycsb(ExitCode.NO, run)).contains("read failed: 5").containsOnlyOnce(Records.MISSING);
+    assertThat(ycsb(ExitCode.NO, run.replace("--async", QUICK_JVM)))
+        .contains("read failed: 5", "\n0 operations per second")
+        .containsOnlyOnce(Records.MISSING);
     assertThat(ycsb(ExitCode.NO, run + " -p readproportion=0 -p scanproportion=1"))
         .contains("scan failed: 5");
   }
