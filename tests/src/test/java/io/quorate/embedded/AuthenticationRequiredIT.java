@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -9,13 +10,20 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
 import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.LeadersRequest;
+import io.quorate.proto.StoreServiceGrpc;
 import io.quorate.proto.etcd.AuthEnableRequest;
+import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
+import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.testing.GrpcMethods;
 import java.util.List;
@@ -25,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -211,8 +220,51 @@ class AuthenticationRequiredIT {
               "grpc.health.v1.Health/Watch: UNIMPLEMENTED",
               "quorate.PlacementService/Members: OK",
               "quorate.StoreService/Exchange: OK",
+              "quorate.StoreService/Leaders: FAILED_PRECONDITION",
               "quorate.WatchService/Watch: FAILED_PRECONDITION");
     }
+  }
+
+  /**
+   * The empty message of the other tests fails for its envelope, before the check of the caller.
+   */
+  @Test
+  void onlyAnAuthenticatedCallerLearnsTheLeadersOfRegions() {
+    ManagedChannel channel =
+        NettyChannelBuilder.forTarget(cluster.storeAddress(1)).usePlaintext().build();
+    try {
+      long clusterId =
+          cluster.client().placement().awaitMembers().join().getEnvelope().getClusterId();
+      LeadersRequest.Builder request = LeadersRequest.newBuilder()
+          .setEnvelope(Wire.clientEnvelope(clusterId, 1, new StoreId(1)));
+      assertThat(store(channel, null).leaders(request.build()).getLeadersList()).isEmpty();
+      LongStream.rangeClosed(1, 1000).forEach(request::addRegionIds);
+      for (String token : new @Nullable String[] {null, "none", foreign()}) {
+        assertThatThrownBy(() -> store(channel, token).leaders(request.build()))
+            .matches(failure -> isRefusal(Status.fromThrowable(failure)));
+      }
+      String login = AuthGrpc.newBlockingStub(channel)
+          .authenticate(AuthenticateRequest.newBuilder()
+              .setName("root")
+              .setPassword("secret")
+              .build())
+          .getToken();
+      assertThat(store(channel, login).leaders(request.build()).getLeadersList())
+          .isNotEmpty();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static StoreServiceGrpc.StoreServiceBlockingStub store(
+      ManagedChannel channel, @Nullable String token) {
+    Metadata headers = new Metadata();
+    if (token != null) {
+      headers.put(Callers.TOKEN, token);
+    }
+    return StoreServiceGrpc.newBlockingStub(channel)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /**

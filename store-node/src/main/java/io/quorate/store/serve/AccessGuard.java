@@ -160,6 +160,20 @@ public final class AccessGuard {
     });
   }
 
+  /** Passes on OK if the caller is authenticated, and otherwise the status that refuses it. */
+  void authenticate(Principal caller, Consumer<Status> then) {
+    AuthView rules = view;
+    if (rules == null || caller.isSystem()) {
+      then.accept(Status.OK);
+      return;
+    }
+    withPermissions(
+        rules,
+        known ->
+            then.accept(refusal(known, caller, rootOnly).map(AuthError::status).orElse(Status.OK)),
+        failure -> then.accept(OfWatches.NO_RULES));
+  }
+
   // ------------------------------------------------------------------ Requests
 
   /**

@@ -20,10 +20,12 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import io.quorate.raft.Leadership;
 import io.quorate.store.StoreLimits;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -115,8 +117,26 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
       out.onError(refusal.get().asRuntimeException());
       return;
     }
+    Consumer<Status> respond = access -> {
+      if (access.isOk()) {
+        out.onNext(leadersOf(request.getRegionIdsList()));
+        out.onCompleted();
+      } else {
+        out.onError(access.asRuntimeException());
+      }
+    };
+    if (request.getRegionIdsCount() == 0) {
+      // A ping reveals nothing, and must not wait for the users and roles from PD.
+      respond.accept(Status.OK);
+    } else {
+      Selection selection = Selection.current();
+      guards.apply(selection).access().authenticate(selection.caller(), respond);
+    }
+  }
+
+  private LeadersResponse leadersOf(List<Long> regions) {
     LeadersResponse.Builder response = LeadersResponse.newBuilder();
-    for (long region : request.getRegionIdsList()) {
+    for (long region : regions) {
       leadership
           .apply(new RegionId(region))
           .ifPresent(known -> known
@@ -127,8 +147,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
                   .setReplicaId(leader.replica())
                   .setTerm(known.term())));
     }
-    out.onNext(response.build());
-    out.onCompleted();
+    return response.build();
   }
 
   /** Refuses new requests. Each stream ends when its pending requests have a response. */
