@@ -143,6 +143,7 @@ class NamespaceIsolationIT {
               "ReleaseBarrier",
               "ShowHistory",
               "Exchange",
+              "Leaders",
               "Watch");
     }
   }
