@@ -51,6 +51,7 @@
                 <include>io/quorate/bench/ycsb/*Store*.class</include>
                 <include>io/quorate/bench/ycsb/Record*.class</include>
                 <include>io/quorate/bench/ycsb/YcsbBinding.class</include>
+                <include>io/quorate/bench/ycsb/UpdateRule*.class</include>
                 <include>io/quorate/bench/setup/UnaryCall*.class</include>
               </includes>
             </configuration>
