@@ -45,7 +45,7 @@ store:
   tolerations: []
 
 # A small pod of the same image replaces outdated pods one at a time, when all others are ready and the cluster survives it. It may list the
-# pods of the namespace and delete those of this release. With false, Kubernetes updates the pods, also beside a failed one.
+# pods of the namespace and delete those of this release. With false, Kubernetes updates the pods, also while another one has failed.
 safeUpdates: true
 
 # Keys at which the first regions of a new cluster are split.
