@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A directory. It is created with its first file. */
 public final class DirectoryStorage implements AppendableStorage {
+  /**
+   * A new file is synced after so many bytes. One sync of a whole file would occupy the disk for
+   * long, and delay the log of a server that shares it.
+   */
+  private static final int SYNC_BYTES = 2 << 20;
+
   private final Path directory;
 
   public DirectoryStorage(Path directory) {
@@ -80,11 +86,17 @@ public final class DirectoryStorage implements AppendableStorage {
     Path file = directory.resolve(name);
     return new NewFile() {
       private final Output out = new Output(file);
-      private boolean finished;
+      private long unsyncedBytes;
+ private boolean finished;
 
       @Override
       public void write(byte[] bytes) {
         out.write(bytes);
+        unsyncedBytes += bytes.length;
+        if (unsyncedBytes >= SYNC_BYTES) {
+          out.sync();
+          unsyncedBytes = 0;
+        }
       }
 
       @Override
