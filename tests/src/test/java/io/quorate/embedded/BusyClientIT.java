@@ -98,7 +98,7 @@ class BusyClientIT {
   }
 
   @Test
-  void aBackupReadsMediumPagesWhileNoRequestWaits() throws Exception {
+  void aBackupReadsWholePagesWhileNoRequestWaits() throws Exception {
     KeyRange range = importNewKeys();
     await().atMost(TIMEOUT).untilAsserted(() -> {
       PageReader pages = client.pages(range, RangeOptions.DEFAULT);
@@ -108,7 +108,7 @@ class BusyClientIT {
           page = pages.next(Priority.BACKGROUND).join()) {
         sizes.add(page.get().kvs().size());
       }
-      assertThat(sizes).hasSize(2).first().matches(size -> size > KEYS / 2);
+      assertThat(sizes).containsExactly(KEYS);
     });
   }
 

@@ -16,9 +16,6 @@ import java.util.function.Consumer;
  * on the region's mailbox.
  */
 final class BackgroundRequests {
-  /** Size of a page while clients are active. Their requests wait for the transfer of a page. */
-  private static final int SHARED_PAGE_BYTES = 128 << 10;
-
   /** Size of a page while the requests of clients wait. */
   private static final int SHORT_PAGE_BYTES = 32 << 10;
 
@@ -33,8 +30,8 @@ final class BackgroundRequests {
   }
 
   /**
-   * Passes the request on in its turn. While clients are active, shortens a scan, and has the
-   * sender of a write divide it.
+   * Passes the request on in its turn. While clients are active, has the sender of a write divide
+   * it. A scan runs beside them on another thread, and is shortened only if they wait.
    */
   void admit(
       RegionRequest request,
@@ -49,9 +46,8 @@ final class BackgroundRequests {
           Refusal.tooLarge("quorate: other clients are active; send the keys in small batches"));
       return;
     }
-    RegionRequest shortened = message.hasRange() && slots.isContended()
-        ? withPage(request, slots.isQueueing() ? SHORT_PAGE_BYTES : SHARED_PAGE_BYTES)
-        : request;
+    RegionRequest shortened =
+        message.hasRange() && slots.isQueueing() ? withShortPage(request) : request;
     slots.run(
         message.hasRange() ? Work.SCAN : Work.IMPORT,
         done -> next.accept(shortened, response -> {
@@ -60,10 +56,12 @@ final class BackgroundRequests {
         }));
   }
 
-  private static RegionRequest withPage(RegionRequest request, int bytes) {
+  private static RegionRequest withShortPage(RegionRequest request) {
     Request.Builder message = request.message().toBuilder();
     long wanted = message.getRange().getPageBytes();
-    message.getRangeBuilder().setPageBytes(wanted == 0 ? bytes : Math.min(wanted, bytes));
+    message
+        .getRangeBuilder()
+        .setPageBytes(wanted == 0 ? SHORT_PAGE_BYTES : Math.min(wanted, SHORT_PAGE_BYTES));
     return new RegionRequest(
         message.build(),
         request.user(),

@@ -97,13 +97,10 @@ class LongRangeTest {
   }
 
   @Test
-  void aBackgroundPageIsShorterWhileClientsAreActiveAndShortestWhileTheyWait() {
-    assertThat(keysOfABackgroundPage()).isEqualTo(KEYS);
-
+  void aBackgroundPageIsShortOnlyWhileClientsWait() {
     region.get("a");
     region.log.endBarrier();
-    int whileClientsAreActive = keysOfABackgroundPage();
-    assertThat(whileClientsAreActive).isBetween(KEYS / 4, KEYS - 1);
+    assertThat(keysOfABackgroundPage()).isEqualTo(KEYS);
 
     for (int i = 0; i < 100; i++) {
       region.get("a");
@@ -111,7 +108,7 @@ class LongRangeTest {
     while (region.responses.stream().filter(Response::hasGet).count() < 100) {
       region.log.endBarrier();
     }
-    assertThat(keysOfABackgroundPage()).isBetween(1, whileClientsAreActive / 3);
+    assertThat(keysOfABackgroundPage()).isBetween(1, KEYS / 2);
   }
 
   @Test
