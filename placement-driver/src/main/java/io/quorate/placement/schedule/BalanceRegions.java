@@ -180,9 +180,11 @@ public final class BalanceRegions implements Scheduler {
       String waits = null;
       for (int target : order) {
         StoreView to = plan.store(target);
+        // Otherwise chance would decide on the last move to a new store, and maybe much later.
+        double tolerated = to.quota().isNew() ? tolerance / 2 : tolerance;
         // Use the greater weight: otherwise a later round could reverse the move.
         double needed = Math.max(
-            (ClusterView.size(region) + tolerance)
+            (ClusterView.size(region) + tolerated)
                 * Math.max(weight(from, config), weight(to, config)),
             imbalance.toleratedSize(region, source, target));
         if (score(from, config) - score(to, config) <= needed) {

@@ -164,7 +164,7 @@ public final class ClusterView {
   public ClusterView withoutLimits() {
     return with(
         Arrays.stream(stores)
-            .map(store -> store.with(StoreView.Quota.FREE, store.tally()))
+            .map(store -> store.with(store.quota().withoutLimits(), store.tally()))
             .toArray(StoreView[]::new),
         new Busy(busy.running(), Map.of(), busy.abandoned()));
   }

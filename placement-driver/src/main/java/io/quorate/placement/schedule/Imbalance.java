@@ -85,12 +85,13 @@ final class Imbalance {
   }
 
   /**
-   * Returns the factor for all tolerances between two stores. They are halved while operators of
-   * this kind change one of them. So balancing ends well inside its tolerance, where chance does
-   * not start it again.
+   * Returns the factor for the tolerances of load between two stores. They are halved while the
+   * target is new, and while operators of this kind change one of the stores. So balancing ends
+   * well inside its tolerance, where chance does not start it again.
    */
   double strictness(Operator.Kind kind, int from, int to) {
-    return plan.isBelowLimit(from, kind, 1) && plan.isBelowLimit(to, kind, 1) ? 1 : 0.5;
+    boolean inProgress = !plan.isBelowLimit(from, kind, 1) || !plan.isBelowLimit(to, kind, 1);
+    return inProgress || plan.store(to).quota().isNew() ? 0.5 : 1;
   }
 
   /** A disk that fills up matters more than the load. */

@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Lets an empty store take its share without the default store limits. Those count replicas a
  * minute, and so would let idle disks wait; the {@link CopySlots} still bound the copies. A limit
- * that an operator has changed stays in force. Belongs to one term of PD's leader. Thread-safe.
+ * that an operator has changed stays in force. Also marks the store as new, so that balancing fills
+ * it at once to well within the tolerance. Belongs to one term of PD's leader. Thread-safe.
  *
  * @hidden
  */
@@ -42,7 +43,8 @@ public final class NewStores {
                   : quota.add(),
               removes ? StoreView.Quota.FREE.remove() : quota.remove(),
               quota.leaderShare(),
-              quota.slots()),
+              quota.slots(),
+              filling.containsKey(stores[i].id())),
           stores[i].tally());
     }
     return view.with(stores, view.busy());

@@ -107,8 +107,14 @@ public record StoreView(
    *
    * @param leaderShare below 1: balancing gives the store only this share of the mean number of
    *     leaders
+   * @param isNew whether the store began empty, and still takes its share of the replicas
    */
-  public record Quota(double add, double remove, double leaderShare, CopySlots slots) {
+  public record Quota(
+      double add, double remove, double leaderShare, CopySlots slots, boolean isNew) {
+    public Quota(double add, double remove, double leaderShare, CopySlots slots) {
+      this(add, remove, leaderShare, slots, /* isNew= */ false);
+    }
+
     public Quota(double add, double remove, double leaderShare) {
       this(add, remove, leaderShare, CopySlots.UNLIMITED);
     }
@@ -120,15 +126,19 @@ public record StoreView(
     public static final Quota FREE = new Quota(1_000, 1_000);
 
     Quota less(double added, double removed) {
-      return new Quota(add - added, remove - removed, leaderShare, slots);
+      return new Quota(add - added, remove - removed, leaderShare, slots, isNew);
     }
 
     Quota with(CopySlots free) {
-      return new Quota(add, remove, leaderShare, free);
+      return new Quota(add, remove, leaderShare, free, isNew);
     }
 
     public Quota withLeaderShareUpTo(double share) {
-      return new Quota(add, remove, Math.min(leaderShare, share), slots);
+      return new Quota(add, remove, Math.min(leaderShare, share), slots, isNew);
+    }
+
+    Quota withoutLimits() {
+      return new Quota(FREE.add, FREE.remove, FREE.leaderShare, FREE.slots, isNew);
     }
   }
 

@@ -34,6 +34,7 @@ class MovesSimulation {
   private static final long MIB = 1 << 20;
 
   private final SimPlacementCluster cluster = new SimPlacementCluster();
+  private final NewStores newStores = new NewStores();
   private ScheduleConfig config = ScheduleConfig.defaults().with(Setting.ENABLE_MERGE, "false");
   private OperatorController controller = new OperatorController(config);
   private long bandwidth = 40 * MIB;
@@ -99,7 +100,7 @@ class MovesSimulation {
 
     step();
 
-    assertThat(receivers()).as("the store limit's burst").hasSize(13);
+    assertThat(receivers()).as("nine tenths of the share at once").hasSizeBetween(27, 30);
   }
 
   @Test
@@ -265,7 +266,7 @@ class MovesSimulation {
         .copies()
         .onReports((store, region) -> downloads.getOrDefault(new Download(store, region), 0L));
     cluster.busy(controller.busy(now));
-    return cluster.view();
+    return newStores.lift(cluster.view(), config);
   }
 
   private void runUntilRest() {

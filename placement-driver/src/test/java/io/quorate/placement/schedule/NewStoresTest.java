@@ -23,15 +23,20 @@ class NewStoresTest {
       cluster.store(store, Map.of());
     }
     for (long id = 1; id <= 8; id++) {
-      cluster.region(
-          id,
-          id == 1 ? Bytes.EMPTY : Bytes.utf8("k" + id),
-          id == 8 ? Bytes.EMPTY : Bytes.utf8("k" + (id + 1)),
-          2 << 20,
-          List.of(
-              Peer.voter(1, 10 * id + 1), Peer.voter(2, 10 * id + 2), Peer.voter(3, 10 * id + 3)),
-          true);
+      place(id, 1, 2, 3);
     }
+  }
+
+  private void place(long id, long... stores) {
+    cluster.region(
+        id,
+        id == 1 ? Bytes.EMPTY : Bytes.utf8("k" + id),
+        id == 8 ? Bytes.EMPTY : Bytes.utf8("k" + (id + 1)),
+        2 << 20,
+        Arrays.stream(stores)
+            .mapToObj(store -> Peer.voter(store, 10 * id + store))
+            .toList(),
+        true);
   }
 
   /** Returns the moves that are planned when all stores have used up their limit of additions. */
@@ -49,6 +54,24 @@ class NewStoresTest {
   void anEmptyStoreWaitsOnlyForALimitThatTheOperatorHasSet() {
     assertThat(moves(DEFAULTS)).hasSizeBetween(5, 6);
     assertThat(moves(DEFAULTS.with(Setting.STORE_LIMIT_ADD_PEER, "1"))).isEmpty();
+  }
+
+  @Test
+  void aNewStoreReceivesItsLastReplicaAlthoughTheDifferenceIsTolerated() {
+    NewStores newStores = new NewStores();
+    var unused = newStores.lift(cluster.view(), DEFAULTS);
+    // The stores then have 6, 6, 7 and 5 replicas.
+    place(1, 2, 3, 4);
+    place(2, 2, 3, 4);
+    place(3, 1, 3, 4);
+    place(4, 1, 3, 4);
+    place(5, 1, 2, 4);
+
+    assertThat(new BalanceRegions().plan(cluster.view(), DEFAULTS)).isEmpty();
+    assertThat(new BalanceRegions().plan(newStores.lift(cluster.view(), DEFAULTS), DEFAULTS))
+        .singleElement()
+        .asString()
+        .contains("add learner on s4", "remove s3");
   }
 
   @Test

@@ -38,6 +38,7 @@ final class SimPlacementLeader {
   private final OperatorController operators = new OperatorController(CONFIG);
   private final DiskHistory disks = new DiskHistory();
   private final BalanceHysteresis hysteresis = new BalanceHysteresis();
+  private final NewStores newStores = new NewStores();
   private ClusterImage image;
   private long round;
 
@@ -79,12 +80,14 @@ final class SimPlacementLeader {
       registry.forget(changed);
     }
     long now = clock.getAsLong();
-    ClusterView view = disks.forecast(ClusterView.of(
-        cluster.stores().stream().map(this::view).toList(),
-        cluster.regions(),
-        operators.busy(now),
-        now,
-        round++));
+    ClusterView view = disks.forecast(newStores.lift(
+        ClusterView.of(
+            cluster.stores().stream().map(this::view).toList(),
+            cluster.regions(),
+            operators.busy(now),
+            now,
+            round++),
+        CONFIG));
     operators.tick(
         operators.running(),
         registry::region,
@@ -129,7 +132,8 @@ final class SimPlacementLeader {
   /** Counts the elements of all collections that the leader's memory reaches. */
   long records() throws IllegalAccessException {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Deque<Object> open = new ArrayDeque<>(List.of(registry, operators, disks, hysteresis));
+    Deque<Object> open =
+        new ArrayDeque<>(List.of(registry, operators, disks, hysteresis, newStores));
     long elements = 0;
     while (!open.isEmpty()) {
       Object next = open.pop();
