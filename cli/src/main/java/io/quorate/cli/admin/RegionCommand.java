@@ -1,7 +1,6 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
-import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.Located;
@@ -278,7 +277,7 @@ public final class RegionCommand implements Runnable {
       WaitOptions wait,
       Function<PlacementClient, CompletableFuture<List<OperatorStatus>>> order) {
     List<OperatorStatus> operators = OperatorTable.print(cluster, output, pd -> {
-      List<OperatorStatus> ordered = PlacementChange.await(order.apply(pd));
+      List<OperatorStatus> ordered = StoreArguments.awaitChange(pd, () -> order.apply(pd));
       cluster.markWritten("the operators were created: see 'quorate operator list'");
       return wait.wanted()
           ? new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()).operators(ordered)

@@ -1,7 +1,6 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
-import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.cli.server.StoreRunCommand;
@@ -148,7 +147,7 @@ public final class StoreCommand implements Runnable {
     boolean drains = change == ChangeStoreRequest.Change.DRAIN;
     Changed changed = cluster.withPlacement(pd -> {
       StoreId id = StoreArguments.find(pd, store);
-      StoreState state = PlacementChange.await(pd.admin().changeStore(id, change));
+      StoreState state = StoreArguments.awaitChange(pd, () -> pd.admin().changeStore(id, change));
       cluster.markWritten("store " + id + " is " + state + " nevertheless");
       ListStoresResponse begun = pd.stores().join();
       if (drains) {
