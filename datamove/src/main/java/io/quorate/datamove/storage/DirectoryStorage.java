@@ -87,7 +87,7 @@ public final class DirectoryStorage implements AppendableStorage {
     return new NewFile() {
       private final Output out = new Output(file);
       private long unsyncedBytes;
- private boolean finished;
+      private boolean finished;
 
       @Override
       public void write(byte[] bytes) {

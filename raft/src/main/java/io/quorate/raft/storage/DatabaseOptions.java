@@ -29,6 +29,9 @@ final class DatabaseOptions {
   private static final int BLOOM_BITS = 10;
   private static final int AUTOMATIC_SHARDS = -1;
 
+  /** RocksDB's default for the size of a compaction. */
+  private static final int FILES_PER_COMPACTION = 25;
+
   /**
    * Share of the cache in which filters, indexes and blocks that were read twice are safe from
    * blocks that are read once.
@@ -44,6 +47,7 @@ final class DatabaseOptions {
   private final BloomFilter bloom;
   private final WriteBufferManager writeBuffers;
   private final RateLimiter limiter;
+  private final long diskBytes;
   private final long memtableBytes;
 
   /**
@@ -54,6 +58,7 @@ final class DatabaseOptions {
    */
   DatabaseOptions(RaftDatabaseConfig config, long diskBytes, Deque<AutoCloseable> opened) {
     this.config = config;
+    this.diskBytes = diskBytes;
     this.memtableBytes =
         SpaceLimits.memtableBytes(config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR, diskBytes);
     this.opened = opened;
@@ -96,7 +101,21 @@ final class DatabaseOptions {
             "family " + caller.name() + " is listed twice or reserved");
       }
     }
+    specs.values().forEach(this::fitToDisk);
     return specs;
+  }
+
+  /** Keeps each compaction of the family within the reserve, also on a small disk. */
+  private void fitToDisk(ColumnFamilyOptions family) {
+    family
+        .setTargetFileSizeBase(SpaceLimits.tableFileBytes(family.targetFileSizeBase(), diskBytes))
+        .setMaxCompactionBytes(SpaceLimits.compactionBytes(
+            FILES_PER_COMPACTION * family.targetFileSizeBase(), diskBytes))
+        .setBlobFileSize(SpaceLimits.memtableBytes(family.blobFileSize(), diskBytes))
+        .setMaxBytesForLevelBase(
+            SpaceLimits.firstLevelBytes(family.maxBytesForLevelBase(), diskBytes))
+        .setLevel0FileNumCompactionTrigger(SpaceLimits.flushedFiles(
+            family.level0FileNumCompactionTrigger(), family.writeBufferSize(), diskBytes));
   }
 
   /** RocksDB's Java API has no setter for this option. */

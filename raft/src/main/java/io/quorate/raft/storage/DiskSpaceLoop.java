@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,9 @@ public final class DiskSpaceLoop implements AutoCloseable {
 
   @GuardedBy("this")
   private Consumer<Boolean> listener = DiskSpaceLoop::ignore;
+
+  @GuardedBy("this")
+  private LongSupplier compactionBytes = () -> 0;
 
   @GuardedBy("this")
   private boolean unreadable;
@@ -63,17 +67,21 @@ public final class DiskSpaceLoop implements AutoCloseable {
       space = now;
       unreadable = false;
       boolean before = full;
-      full = limits.isFull(before, now.available(), reclaimable);
+      // With more free space than used space, any compaction fits.
+      long compaction = now.available() > now.capacity() / 2 ? 0 : compactionBytes.getAsLong();
+      full =
+          limits.isFull(before, limits.availableDuring(compaction, now.available()), reclaimable);
       adjustBallast(now.available());
       if (full != before) {
         LOG.warn(
-            "{}: data={} available_bytes={} reserve_bytes={}",
+            "{}: data={} available_bytes={} reserve_bytes={} compaction_bytes={}",
             full
                 ? "free disk space is below the reserve"
                 : "free disk space is above the reserve again",
             directory,
             now.available(),
-            limits.reserve());
+            limits.reserve(),
+            compaction);
         listener.accept(full);
       }
     } catch (IOException | RuntimeException e) {
@@ -103,6 +111,14 @@ public final class DiskSpaceLoop implements AutoCloseable {
     reclaimable = bytes;
   }
 
+  /**
+   * Keeps space free for a compaction of the supplied size, until {@link #removeListener} is
+   * called.
+   */
+  public synchronized void reserveForCompaction(LongSupplier bytes) {
+    compactionBytes = bytes;
+  }
+
   /** Returns whether less than the reserve is free. */
   public boolean isFull() {
     return full;
@@ -129,8 +145,9 @@ public final class DiskSpaceLoop implements AutoCloseable {
 
   private static void ignore(boolean full) {}
 
-  /** Removes the listener. It is not called after this method returns. */
+  /** Removes the listener and the supplier. Neither is called after this method returns. */
   public synchronized void removeListener() {
+    compactionBytes = () -> 0;
     listener = DiskSpaceLoop::ignore;
   }
 

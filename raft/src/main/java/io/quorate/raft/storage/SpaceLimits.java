@@ -26,6 +26,14 @@ public record SpaceLimits(long reserve, long ballast) {
 
   private static final long MEMTABLE_MIN = 4 * MB;
 
+  /** Divisor for a table file on a small disk. A compaction of one file rewrites about ten more. */
+  private static final int TABLE_FILE_SHARE = 128;
+
+  /**
+   * Divisor for each of the two inputs of a compaction of flushed files: a third of the reserve.
+   */
+  private static final int FIRST_LEVEL_SHARE = 3 * RESERVE_SHARE;
+
   public SpaceLimits {
     if (reserve < 0 || ballast < 0 || ballast > reserve) {
       throw new IllegalArgumentException(
@@ -69,6 +77,14 @@ public record SpaceLimits(long reserve, long ballast) {
         && (before || available < reserve - Math.min(reclaimable, reserve / 2));
   }
 
+  /**
+   * Returns the free space that counts while a compaction of this size may start. The compaction
+   * may take half of the reserve. The other half is for the memtables and the logs.
+   */
+  long availableDuring(long compactionBytes, long available) {
+    return reserve == 0 ? available : available - Math.max(0, compactionBytes - reserve / 2);
+  }
+
   /** Returns whether the ballast file must be deleted to keep the process running. */
   boolean needsBallast(long available) {
     return available < ballast;
@@ -93,5 +109,32 @@ public record SpaceLimits(long reserve, long ballast) {
    */
   static long memtableBytes(long configured, long capacity) {
     return Math.min(configured, Math.max(MEMTABLE_MIN, capacity / MEMTABLE_SHARE));
+  }
+
+  /**
+   * Returns the size of a table file on a disk of this size. A compaction deletes its inputs only
+   * at its end, and RocksDB allocates each output file at its full size when it begins it.
+   */
+  static long tableFileBytes(long configured, long capacity) {
+    return Math.min(configured, Math.max(MB, capacity / TABLE_FILE_SHARE));
+  }
+
+  /**
+   * Returns the size of the first level on a disk of this size. One compaction rewrites that level
+   * and all flushed files.
+   */
+  static long firstLevelBytes(long configured, long capacity) {
+    return Math.min(configured, Math.max(2 * MEMTABLE_MIN, capacity / FIRST_LEVEL_SHARE));
+  }
+
+  /** Returns the most that a compaction below the first level may rewrite: half of the reserve. */
+  static long compactionBytes(long configured, long capacity) {
+    return Math.min(configured, Math.max(2 * MEMTABLE_MIN, defaultReserve(capacity) / 2));
+  }
+
+  /** Returns the number of flushed files that starts their compaction, on a disk of this size. */
+  static int flushedFiles(int configured, long memtableBytes, long capacity) {
+    long fitting = firstLevelBytes(Long.MAX_VALUE, capacity) / memtableBytes;
+    return (int) Math.min(configured, Math.max(2, fitting));
   }
 }

@@ -50,6 +50,21 @@ class DiskSpaceLoopTest {
   }
 
   @Test
+  void theDiskIsFullWhileTheNextCompactionWouldNotFit() {
+    AtomicLong compaction = new AtomicLong(90_000);
+    available.set(100_000);
+    try (DiskSpaceLoop disk = open()) {
+      assertThat(disk.isFull()).isFalse();
+
+      disk.reserveForCompaction(compaction::get);
+      Awaitility.await().until(disk::isFull);
+
+      compaction.set(70_000);
+      Awaitility.await().until(() -> !disk.isFull());
+    }
+  }
+
+  @Test
   void aFullDiskGetsTheBallastBeforeAnythingIsOpened() throws IOException {
     try (DiskSpaceLoop disk = open()) {
       assertThat(disk.isFull()).isFalse();

@@ -6,6 +6,7 @@ import io.quorate.gateway.EtcdGateway;
 import io.quorate.model.DeletionQuota;
 import io.quorate.model.StoreId;
 import io.quorate.proto.HeartbeatResponse;
+import io.quorate.raft.storage.CompactionSpace;
 import io.quorate.raft.storage.DiskSpace;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import io.quorate.raft.storage.MemtableFlush;
@@ -42,6 +43,7 @@ public final class StoreSpace implements AutoCloseable {
   public void follow(StoreEngine open, Runnable onChange) {
     engine = open;
     open.raft().limitLogs(disk);
+    disk.reserveForCompaction(() -> CompactionSpace.of(open.database()));
     disk.onChange(full -> {
       gate.setSelf(full);
       if (full) {
