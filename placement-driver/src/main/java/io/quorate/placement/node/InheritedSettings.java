@@ -3,7 +3,6 @@ package io.quorate.placement.node;
 import io.quorate.api.Internal;
 import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
-import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.proto.PlacementSettings;
 import java.time.Duration;
@@ -19,13 +18,13 @@ import java.util.Map;
  */
 @Internal
 public record InheritedSettings(PlacementSettings inherited) {
-  /** Returns the settings of a PD that differ from the defaults. */
+  /** Returns the settings of a PD that its operator has set. */
   public static PlacementSettings of(PlacementConfig config, PlacementParts parts) {
     PlacementSettings.Builder settings = PlacementSettings.newBuilder()
         .setUsersMayCompact(config.history().usersMayCompact())
         .setBackendQuota(parts.backendQuota());
     for (Setting setting : Setting.values()) {
-      if (!isDefault(config.scheduleConfig(), setting)) {
+      if (config.scheduleConfig().isGiven(setting)) {
         settings.putSchedule(setting.key(), config.scheduleConfig().text(setting));
       }
     }
@@ -39,14 +38,6 @@ public record InheritedSettings(PlacementSettings inherited) {
     return settings.build();
   }
 
-  /** One value has several texts, such as 30m and 1800s. */
-  private static boolean isDefault(ScheduleConfig config, Setting setting) {
-    ScheduleConfig defaults = ScheduleConfig.defaults();
-    return setting.kind() == Setting.Kind.NAMES
-        ? config.names(setting).equals(defaults.names(setting))
-        : config.ratio(setting) == defaults.ratio(setting);
-  }
-
   /**
    * Returns the server's configuration with the inherited settings.
    *
@@ -58,7 +49,7 @@ public record InheritedSettings(PlacementSettings inherited) {
     schedule
         .keySet()
         .removeIf(key -> Setting.named(key)
-            .filter(setting -> isDefault(own.scheduleConfig(), setting))
+            .filter(setting -> !own.scheduleConfig().isGiven(setting))
             .isEmpty());
     HistoryLimits history = inherited.hasRetentionMode()
             && own.history().retention().equals(Retention.DEFAULT)

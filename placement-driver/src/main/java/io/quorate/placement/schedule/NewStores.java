@@ -9,8 +9,8 @@ import java.util.Map;
 /**
  * Lets an empty store take its share without the default store limits. Those count replicas a
  * minute, and so would let idle disks wait; the {@link CopySlots} still bound the copies. A limit
- * that an operator has changed stays in force. Also marks the store as new, so that balancing fills
- * it at once to well within the tolerance. Belongs to one term of PD's leader. Thread-safe.
+ * that an operator has set stays in force. Also marks the store as new, so that balancing fills it
+ * at once to well within the tolerance. Belongs to one term of PD's leader. Thread-safe.
  *
  * @hidden
  */
@@ -29,9 +29,9 @@ public final class NewStores {
     if (filling.isEmpty()) {
       return view;
     }
-    boolean adds = isDefault(config, Setting.STORE_LIMIT_ADD_PEER);
+    boolean adds = !config.isGiven(Setting.STORE_LIMIT_ADD_PEER);
     // The limits of the other targets still bound all other moves.
-    boolean removes = isDefault(config, Setting.STORE_LIMIT_REMOVE_PEER)
+    boolean removes = !config.isGiven(Setting.STORE_LIMIT_REMOVE_PEER)
         && filling.values().stream().anyMatch(fill -> fill.replicas() > 0);
     StoreView[] stores = view.storesCopy();
     for (int i = 0; i < stores.length; i++) {
@@ -63,9 +63,5 @@ public final class NewStores {
         filling.remove(store.id());
       }
     }
-  }
-
-  private static boolean isDefault(ScheduleConfig config, Setting limit) {
-    return config.ratio(limit) == ScheduleConfig.defaults().ratio(limit);
   }
 }

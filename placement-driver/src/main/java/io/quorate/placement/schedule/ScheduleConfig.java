@@ -165,7 +165,7 @@ public final class ScheduleConfig {
   }
 
   /** Returns whether the user has set a value, even if it equals the default. */
-  boolean isGiven(Setting setting) {
+  public boolean isGiven(Setting setting) {
     return given.containsKey(setting);
   }
 

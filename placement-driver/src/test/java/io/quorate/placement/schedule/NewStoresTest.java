@@ -54,6 +54,9 @@ class NewStoresTest {
   void anEmptyStoreWaitsOnlyForALimitThatTheOperatorHasSet() {
     assertThat(moves(DEFAULTS)).hasSizeBetween(5, 6);
     assertThat(moves(DEFAULTS.with(Setting.STORE_LIMIT_ADD_PEER, "1"))).isEmpty();
+    assertThat(moves(
+            DEFAULTS.with(Setting.STORE_LIMIT_ADD_PEER, Setting.STORE_LIMIT_ADD_PEER.byDefault())))
+        .isEmpty();
   }
 
   @Test
