@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 /** Runs the commands of a page of the manual in one shell, which ends at the first failure. */
 final class ManualPage {
   private static final Pattern COMMANDS = Pattern.compile("(?ms)^```sh\\n(.*?)^```");
+  private static final Pattern CONSOLE = Pattern.compile("(?ms)^```console\\n(.*?)^```");
+  private static final Pattern PROMPT = Pattern.compile("(?m)^\\$ quorate ");
   private static final long TIMEOUT_MINUTES = 5;
 
   /** Ends the servers that the script has started. */
@@ -23,7 +25,22 @@ final class ManualPage {
       trap 'kill -KILL $(jobs -p); wait; tail -n 30 ./*.log' EXIT
       """;
 
+  /** The arguments of one call of {@code quorate}, and the output that the page shows for it. */
+  record Example(String arguments, String output) {}
+
   private ManualPage() {}
+
+  /** Returns the calls in the blocks of the page that are marked as {@code console}. */
+  static List<Example> examples(String page) throws IOException {
+    return CONSOLE
+        .matcher(Files.readString(Path.of("..", "docs", page)))
+        .results()
+        .flatMap(block -> PROMPT.splitAsStream(block.group(1)))
+        .filter(call -> !call.isEmpty())
+        .map(call -> call.split("\n", 2))
+        .map(parts -> new Example(parts[0], parts[1]))
+        .toList();
+  }
 
   /** Returns the blocks of the page that are marked as {@code sh}. */
   static String commands(String page) throws IOException {
