@@ -55,7 +55,7 @@ public final class RecoverCommand implements Runnable {
               split = ",",
               paramLabel = "STORE",
               description =
-                  "Stores that are assumed to be lost. Default: all stores without heartbeats.")
+                  "Stores that are assumed to be lost: their ids, or the names of their servers. Default: all stores without heartbeats.")
           @Nullable
           List<String> lost) {
     RecoveryFindings found = cluster.withOperator(client -> inspect(client, ids(client, lost)));

@@ -42,7 +42,7 @@ final class RecoverPdCommand implements Callable<Integer> {
       names = "--lost-stores",
       split = ",",
       paramLabel = "STORE",
-      description = "Stores that hold replicas and are lost permanently.")
+      description = "Ids of the stores that hold replicas and are lost permanently.")
   private List<String> lost = new ArrayList<>();
 
   @Option(

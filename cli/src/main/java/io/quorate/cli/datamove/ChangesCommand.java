@@ -58,7 +58,7 @@ public final class ChangesCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "CHECKPOINT",
       description =
-          "Continue after a printed checkpoint, or after a revision, without a copy. Files and topics use it only at the first start.")
+          "Continue after a printed checkpoint, or after a revision, without first delivering the existing keys. --to-files and --to-kafka use it only at their first start.")
   private @Nullable String from;
 
   @Option(
@@ -81,7 +81,7 @@ public final class ChangesCommand implements Callable<Integer> {
 
   @Option(
       names = "--copy-only",
-      description = "Exit when the copy is complete and its checkpoint is printed.")
+      description = "Exit when all existing keys and their checkpoint are printed.")
   private boolean copyOnly;
 
   @Option(

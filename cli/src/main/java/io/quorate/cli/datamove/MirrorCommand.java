@@ -58,7 +58,7 @@ public final class MirrorCommand implements Callable<Integer> {
     @Option(
         names = "--to",
         paramLabel = "HOST:PORT,…",
-        description = "Placement drivers of the target cluster.")
+        description = "Addresses of servers, stores or placement drivers of the target cluster.")
     private @Nullable String to;
 
     @Option(

@@ -283,7 +283,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     if (revision != 0 || time != null) {
       throw new IllegalArgumentException(
-          "--to-revision and --to-time need an archive; " + from + " is none");
+          "--to-revision and --to-time need an archive; " + from
+              + " is none. If it was written with --all-namespaces, add that option, or give the folder of one namespace");
     }
   }
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code quorate pd …}. */
 @Command(
     name = "pd",
-    description = "Run, list, add or remove placement drivers.",
+    description = "Run, list, add or remove placement drivers, or set their number.",
     subcommands = PdRunCommand.class)
 public final class PdCommand implements Runnable {
   @Spec
@@ -18,6 +18,6 @@ public final class PdCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "a command is missing: run, list, add or remove");
+        spec.commandLine(), "a command is missing: run, list, add, remove or resize");
   }
 }

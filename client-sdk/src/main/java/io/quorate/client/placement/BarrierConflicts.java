@@ -37,7 +37,7 @@ public final class BarrierConflicts {
                 ? "'" + other.getOwner()
                     + "' copies this cluster and would miss the new keys: stop it"
                 : "'" + other.getOwner()
-                    + "' is filling this cluster, and a copy would miss its keys: let it finish, or give it up")
+                    + "' is filling this cluster, and a backup, feed or mirror would miss its keys: let it finish, or give it up")
             + " and run 'quorate safepoint release " + other.getName() + "'");
   }
 

@@ -299,7 +299,7 @@ public final class RestoreLoop {
     Optional<AuthImage> recorded = source.auth();
     if (recorded.isEmpty() && !target.isEnabled()) {
       progress.accept(
-          "warning: an older version wrote this copy, without users and roles. Every client can read and write this cluster until you enable authentication");
+          "warning: an older version wrote this backup or snapshot, without users and roles. Every client can read and write this cluster until you enable authentication");
     }
     return recorded.orElse(AuthImage.EMPTY);
   }

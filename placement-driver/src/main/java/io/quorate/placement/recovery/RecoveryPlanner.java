@@ -305,7 +305,7 @@ public final class RecoveryPlanner {
             region.survivors(),
             region.writesMayBeLost(),
             "the surviving replicas missed a split or merge: region " + other.id() + " owns "
-                + other.range().intersect(best.region().range()) + " with a newer epoch",
+                + other.range().intersect(best.region().range()) + " with a newer region epoch",
             Optional.empty());
       }
       version = Math.max(version, other.epoch().version());

@@ -45,7 +45,7 @@ public record AdmissionRule(List<ServerMember> records) {
     LEFT_OUT("the cluster was restored from its other volumes without this one. "
         + Advice.NEW_DIRECTORY),
     OTHER_EPOCH(
-        "this data directory belongs to another epoch than the running cluster: only one of them took part in a restore of the volumes. "
+        "this data directory belongs to another cluster epoch than the running servers: only one of them took part in a restore of the volumes. "
             + Advice.NEW_DIRECTORY),
     RUNNING_TWICE(
         "another process runs this member with a copy of its data directory. To add a server, run 'etcdctl member add', and give it a new --data-dir"),

@@ -95,7 +95,8 @@ public final class EpochHost {
     return propose(record, term).thenRun(() -> {
       long first = group.machine().image().epoch().identity().getFirstRevision();
       group.oracle().raise(first);
-      LOG.warn("new epoch after a loss of data, the history is compacted: revision={}", first);
+      LOG.warn(
+          "new cluster epoch after a loss of data, the history is compacted: revision={}", first);
     });
   }
 
