@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.bench.controlplane.ControlPlaneCommand;
 import io.quorate.bench.duet.DuetCommand;
+import io.quorate.bench.duet.LimitsCommand;
 import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
 import io.quorate.bench.elastic.GapsCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Command;
       LoadCommand.class,
       ControlPlaneCommand.class,
       DuetCommand.class,
+      LimitsCommand.class,
       GrowthCommand.class,
       ColdCommand.class,
       BackupBenchCommand.class,

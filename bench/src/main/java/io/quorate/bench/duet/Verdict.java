@@ -1,6 +1,10 @@
 package io.quorate.bench.duet;
 
-/** Whether the candidate costs more than the baseline, from the best to the worst result. Pure. */
+/**
+ * Whether the candidate costs more than the baseline, from the best to the worst result. The
+ * constants describe the verdicts on CPU time per operation; {@link Figure} has its own limits.
+ * Pure.
+ */
 enum Verdict {
   /**
    * The foreground cost is certainly less than 5 % higher, and no loss shows with the background

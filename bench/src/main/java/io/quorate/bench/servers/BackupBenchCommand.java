@@ -88,6 +88,12 @@ public final class BackupBenchCommand implements Callable<Integer> {
   @Option(names = "--seed", paramLabel = "N", description = "Selects the faults. Default: 1.")
   private long seed = 1;
 
+  @Option(
+      names = "--only-backups",
+      paramLabel = "N",
+      description = "Measure N backups in turn. Restore none, and compare no keys.")
+  private int onlyBackups;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     // With fewer keys, two puts of one key could be in progress.
@@ -95,11 +101,18 @@ public final class BackupBenchCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "give at least 1000 keys and 4 bytes, and --etcd only with --etcdctl");
     }
+    if (onlyBackups < 0 || (onlyBackups > 0 && (faults > 0 || etcd != null))) {
+      throw new IllegalArgumentException(
+          "--only-backups must be positive, and goes with neither --faults nor --etcd");
+    }
     try (ScratchDirectory scratch =
         new ScratchDirectory(Files.createTempDirectory("quorate-backup"))) {
       System.out.println("| figure | " + count + " values of " + valueBytes + " B |\n|---|---|");
       Path directory = scratch.path();
       String expected = backUp(directory);
+      if (onlyBackups > 0) {
+        return 0;
+      }
       if (!restore(directory).equals(expected)) {
         throw new IllegalStateException("the restored keys differ from those of the source");
       }
@@ -143,6 +156,12 @@ public final class BackupBenchCommand implements Callable<Integer> {
         LoadGenerator light =
             light(number -> number % 2 == 0 ? keys.get(number) : keys.put(count + number / 2));
         Path backup = directory.resolve("backup");
+        for (int more = 1; more < onlyBackups; more++) {
+          try (ScratchDirectory earlier = new ScratchDirectory(directory.resolve("earlier"))) {
+            Path own = Files.createDirectories(earlier.path());
+            measureBeside(light, servers, "backup", command(own, servers, "backup"));
+          }
+        }
         measureBeside(light, servers, "backup", command(directory, servers, "backup"));
         measureSnapshot(light, servers, "snapshot save", data.path());
         light.stop();
