@@ -89,3 +89,37 @@ cpu_ms() {
   for pid in ${1//,/ }; do cat "/proc/$pid/stat" || exit; done \
     | awk -v tick="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); sum += $12 + $13 } END { printf "%.0f\n", sum * 1000 / tick }'
 }
+
+# compiler_ms PID,…: prints the part of it that the compiler threads of the JVMs have taken.
+compiler_ms() {
+  local pid
+  # Threads may end meanwhile.
+  for pid in ${1//,/ }; do cat "/proc/$pid"/task/*/stat 2>/dev/null || true; done \
+    | awk -v tick="$(getconf CLK_TCK)" '/\(C[12] Compiler/ { sub(/.*\) /, ""); sum += $12 + $13 } END { printf "%.0f\n", sum * 1000 / tick }'
+}
+
+# start_ycsb PATH OPTION…: starts YCSB's client with options of "quorate bench ycsb". It runs the windows that request_window names, and is
+# idle in between. Its files begin with PATH. By PATH, ycsb_pids has the process; the other arrays have the descriptors of its pipes.
+start_ycsb() {
+  local descriptor
+  declare -gA ycsb_pids ycsb_requests ycsb_results
+  mkfifo "$1.requests" "$1.results"
+  "$quorate" bench ycsb run "${@:2}" --raw --operations 0 -p status.interval=1000000 -p workload=io.quorate.bench.ycsb.WindowedWorkload \
+    -p "windows.requests=$1.requests" -p "windows.results=$1.results" >"$1.log" 2>&1 &
+  ycsb_pids[$1]=$!
+  exec {descriptor}<>"$1.requests"
+  ycsb_requests[$1]=$descriptor
+  exec {descriptor}<>"$1.results"
+  ycsb_results[$1]=$descriptor
+}
+
+# request_window PATH WARMUP SECONDS WORKLOAD PROPERTY…
+request_window() { echo "${*:2}" >&"${ycsb_requests[$1]}"; }
+
+# await_window PATH SECONDS: prints the operations per second, and the p99 of reads and of writes, separated by bars; or "failed" three times.
+await_window() {
+  local row
+  read -r -t $(($2 + 120)) -u "${ycsb_results[$1]}" row || die "the client ${1##*/} gave no result: $(tail -8 "$1.log")"
+  [[ $row != failed* ]] || tail -8 "$1.log" >&2
+  echo "$row"
+}
