@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Limits the CPU time, the disk or the memory of processes, with cgroups v2 or v1. Needs root, and common.sh.
+# Limits the CPU time, the disk or the memory of processes, with cgroups v1 or v2. Needs root, and common.sh.
+# The code for v2 follows the kernel's documentation, and has not been run.
 
 cgroup_root=/sys/fs/cgroup
 is_cgroup_v2() { [ -e "$cgroup_root/cgroup.controllers" ]; }
@@ -9,6 +10,7 @@ cgroup_create() {
   local controllers
   cgroup_resource=$1
   if is_cgroup_v2; then
+    echo "${0##*/}: warning: the limits were tried only with cgroups v1, and this machine has v2. Check that they take effect" >&2
     # Without the controller of memory, the page cache would be written back outside the group.
     if [ "$1" = disk ]; then controllers='+io +memory'; else controllers=+$1; fi
     cgroup=$cgroup_root/$2
