@@ -5,6 +5,7 @@ import io.quorate.client.Authorization;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.retry.Attempt;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.route.Route;
 import io.quorate.client.store.Deliveries;
@@ -42,7 +43,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       RefusalCode.TOO_MANY_OPERATIONS,
       RefusalCode.PERMISSION_DENIED);
 
-  private final RegionClient client;
+  private final CallOwner client;
   private final CompletableFuture<T> future = new CompletableFuture<>();
   private final long startNanos;
   private final long deadlineNanos;
@@ -81,7 +82,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
    *     client's own code waits for it
    */
   RegionCall(
-      RegionClient client,
+      CallOwner client,
       RegionOperation<T> operation,
       long startNanos,
       long deadlineNanos,
@@ -134,7 +135,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return peer != null
         && (repeatable() || !sent)
         && ((operation.anyReplica() && failures == 0)
-            || client.directory().isLedElsewhere(operation.key(), peer.store()));
+            || client.isLedElsewhere(operation.key(), peer.store()));
   }
 
   @Override
@@ -198,9 +199,11 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return hasIdempotencyKey || !operation.writes();
   }
 
-  /** Records that an attempt of a write has an unknown outcome. */
-  void markOutcomeUnknown() {
-    outcomeUnknown = true;
+  /** Records whether the failed attempt of a write has an unknown outcome. */
+  void recordOutcome(Failure failure) {
+    if (operation.writes() && failure.mayHaveHappened()) {
+      outcomeUnknown = true;
+    }
   }
 
   int failures() {
@@ -223,10 +226,10 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return lookupRefusal;
   }
 
-  int countFailure(Failure failure) {
+  Attempt countFailure(Failure failure, long remainingMillis) {
     lastFailure = failure;
     slowScan |= operation instanceof RegionOperation.RangePart && !isGet() && ranOutOfTime(failure);
-    return ++failures;
+    return new Attempt(++failures, repeatable(), outcomeUnknown, remainingMillis);
   }
 
   private static boolean ranOutOfTime(Failure failure) {
@@ -281,6 +284,16 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     finish(deliveries);
   }
 
+  /** Ends the call without a further attempt. The cause says nothing about the earlier ones. */
+  void reject(QuorateException cause, Deliveries deliveries) {
+    fail(
+        outcomeUnknown
+            ? new OutcomeUnknownException(
+                "the outcome of the write is unknown: " + cause.getMessage())
+            : cause,
+        deliveries);
+  }
+
   @Override
   public void run() {
     QuorateException failed = error;
@@ -326,7 +339,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       request.addAllPastTxns(conflict.passed());
     }
     operation.fill(request);
-    client.witnesses().addTo(request);
+    client.addWitness(request);
     return request;
   }
 

@@ -4,13 +4,11 @@ import io.quorate.auth.AuthError;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ClientConfig;
-import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.SortOrder;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.client.retry.Attempt;
 import io.quorate.client.retry.Decision;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.route.RegionDirectory;
@@ -22,11 +20,14 @@ import io.quorate.client.store.RetryBudget;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.StatusRule;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.model.StoreId;
 import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.trace.RequestTracer;
 import java.time.Duration;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * Sends operations to the region that owns their keys: it finds the route, sends the request and
  * retries according to the retry policy. Owned by a client. Thread-safe, never blocks.
  */
-public final class RegionClient {
+public final class RegionClient implements CallOwner {
   private final ClientConfig config;
   private final RegionDirectory directory;
   private final Executor callbacks;
@@ -228,6 +229,7 @@ public final class RegionClient {
   /**
    * Sends the next attempt of a call. Never throws: the call has no timer yet that would end it.
    */
+  @Override
   public void start(RegionCall<?> call) {
     try {
       send(call);
@@ -323,11 +325,23 @@ public final class RegionClient {
    * Returns the newest revision that any store has returned. A request sent now is executed after
    * it.
    */
+  @Override
   public long newestRevision() {
     return newestRevision.get();
   }
 
-  void observeRevision(long revision) {
+  @Override
+  public boolean isLedElsewhere(Bytes key, StoreId store) {
+    return directory.isLedElsewhere(key, store);
+  }
+
+  @Override
+  public void addWitness(Request.Builder request) {
+    witnesses.addTo(request);
+  }
+
+  @Override
+  public void observeRevision(long revision) {
     if (revision > newestRevision.get()) {
       newestRevision.accumulateAndGet(revision, Math::max);
     }
@@ -336,6 +350,7 @@ public final class RegionClient {
   /**
    * Handles a successful attempt. If the route had no leader, the responding replica is the leader.
    */
+  @Override
   public void succeeded(RegionCall<?> call) {
     retryBudget.succeeded();
     Route route = call.route();
@@ -348,18 +363,18 @@ public final class RegionClient {
     }
   }
 
-  void finished(OpKind kind, long startNanos, @Nullable QuorateException error) {
+  @Override
+  public void finished(OpKind kind, long startNanos, @Nullable QuorateException error) {
     metrics.finished(kind, startNanos, error);
   }
 
   /** Handles a failed attempt: updates the routes, then retries or gives up. */
-  void failed(RegionCall<?> call, Failure failure, Deliveries deliveries) {
+  @Override
+  public void failed(RegionCall<?> call, Failure failure, Deliveries deliveries) {
     if (failure instanceof Failure.Answered regionFailure) {
       directory.learn(regionFailure.error(), call.route(), call.peer());
     }
-    if (call.operation().writes() && failure.mayHaveHappened()) {
-      call.markOutcomeUnknown();
-    }
+    call.recordOutcome(failure);
     if (AuthError.ofLogin(failure.message()).isPresent()
         || StatusRule.refusesIdentity(failure.message())) {
       reject(call, CallFailures.ofReason(failure.message()));
@@ -369,8 +384,7 @@ public final class RegionClient {
     Decision decision = config
         .retry()
         .decide(
-            new Attempt(
-                call.countFailure(failure), call.repeatable(), call.outcomeUnknown(), remaining),
+            call.countFailure(failure, remaining),
             closed ? new Failure.Closed(failure.mayHaveHappened(), failure.message()) : failure,
             ThreadLocalRandom.current().nextDouble());
     if (decision instanceof Decision.Retry retry && call.needsRetryBudget(failure)) {
@@ -389,7 +403,8 @@ public final class RegionClient {
    * Handles a lock conflict. The request was certainly not executed, and is sent again after its
    * locks were resolved.
    */
-  void locked(RegionCall<?> call, Response response) {
+  @Override
+  public void locked(RegionCall<?> call, Response response) {
     LockWait wait = call.onLockConflict(response.getRevision());
     Future<?> timer = parkUntilDeadline(
         call,
@@ -411,7 +426,8 @@ public final class RegionClient {
   }
 
   /** Sends a write again when its caller has passed the current users and roles. */
-  void reauthorize(RegionCall<?> call, CompletableFuture<Void> permitted) {
+  @Override
+  public void reauthorize(RegionCall<?> call, CompletableFuture<Void> permitted) {
     Future<?> timer = parkUntilDeadline(
         call, "the permissions of the user could not be checked before the deadline");
     Futures.onComplete(permitted, (done, failure) -> {
@@ -520,12 +536,7 @@ public final class RegionClient {
 
   private void reject(RegionCall<?> call, QuorateException cause) {
     Deliveries deliveries = new Deliveries(callbacks);
-    call.fail(
-        call.outcomeUnknown()
-            ? new OutcomeUnknownException(
-                "the outcome of the write is unknown: " + cause.getMessage())
-            : cause,
-        deliveries);
+    call.reject(cause, deliveries);
     deliveries.flush();
   }
 

@@ -21,8 +21,40 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class AuthView {
-  private final PlacementClient placement;
-  private final AuthClient auth;
+  /** What the view needs from PD. A simulation has its own. */
+  public interface Source {
+    OracleState newestKnown();
+
+    CompletableFuture<OracleState> current();
+
+    CompletableFuture<OracleState> currentWithNextMessage();
+
+    CompletableFuture<AuthImage> rules();
+  }
+
+  private record Placement(OracleClient oracle, AuthClient auth) implements Source {
+    @Override
+    public OracleState newestKnown() {
+      return oracle.newestKnown();
+    }
+
+    @Override
+    public CompletableFuture<OracleState> current() {
+      return oracle.current();
+    }
+
+    @Override
+    public CompletableFuture<OracleState> currentWithNextMessage() {
+      return oracle.currentWithNextMessage();
+    }
+
+    @Override
+    public CompletableFuture<AuthImage> rules() {
+      return auth.rules();
+    }
+  }
+
+  private final Source source;
   private final LongSupplier nanoTime;
   private volatile @Nullable Held held;
 
@@ -44,14 +76,18 @@ public final class AuthView {
    * @param nanoTime monotonic clock
    */
   public AuthView(PlacementClient placement, LongSupplier nanoTime) {
-    this.placement = placement;
-    this.auth = placement.auth();
+    this(new Placement(placement.oracle(), placement.auth()), nanoTime);
+  }
+
+  /** Same, with another source of the rules. */
+  public AuthView(Source source, LongSupplier nanoTime) {
+    this.source = source;
     this.nanoTime = nanoTime;
   }
 
   /** Returns the feature level of the cluster, as of the last rules. */
   public long featureLevel() {
-    return placement.oracle().newestKnown().featureLevel();
+    return source.newestKnown().featureLevel();
   }
 
   /** Returns the current rules if they are still valid; otherwise an empty value. */
@@ -65,7 +101,7 @@ public final class AuthView {
       return Optional.empty();
     }
     if (age > AuthLease.VALID.toNanos() / 2) {
-      Futures.ignore(renew(placement.oracle()::currentWithNextMessage));
+      Futures.ignore(renew(source::currentWithNextMessage));
     }
     return Optional.of(now.permissionChecker());
   }
@@ -75,7 +111,7 @@ public final class AuthView {
    * they have not been fetched.
    */
   public Optional<PermissionChecker> lastKnown() {
-    OracleState known = placement.oracle().newestKnown();
+    OracleState known = source.newestKnown();
     if (known.term() != 0 && known.authRevision() == 0) {
       return Optional.of(new PermissionChecker(AuthImage.EMPTY));
     }
@@ -89,7 +125,7 @@ public final class AuthView {
    * not respond.
    */
   public CompletableFuture<PermissionChecker> fresh() {
-    return renew(placement.oracle()::current);
+    return renew(source::current);
   }
 
   /** Ends the lifetime of rules up to this revision, since PD is known to have newer ones. */
@@ -118,7 +154,7 @@ public final class AuthView {
           ? CompletableFuture.completedFuture(known.permissionChecker().image())
           : known == null && state.authRevision() == 0
               ? CompletableFuture.completedFuture(AuthImage.EMPTY)
-              : auth.rules();
+              : source.rules();
     });
     CompletableFuture<PermissionChecker> kept = response.thenApply(image -> keep(image, now));
 
