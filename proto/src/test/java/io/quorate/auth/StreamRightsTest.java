@@ -83,6 +83,46 @@ class StreamRightsTest {
     assertThat(rights.areKeptBy(asRoot.followedBy(reading(2, "a")))).isFalse();
   }
 
+  private static AuthImage withRoles(AuthImage rules, String... roles) {
+    return AuthImage.of(rules.message(false).toBuilder()
+        .setUsers(0, AuthUser.newBuilder().setName("web").addAllRoles(List.of(roles)))
+        .build());
+  }
+
+  /** Returns whether a stream continues that sees only the first and the last rules. */
+  private static boolean continues(AuthImage... images) {
+    List<PermissionChecker> rules = chain(images);
+    StreamRights rights = new StreamRights(WEB);
+    assertThat(rights.areKeptBy(rules.get(0))).isTrue();
+    return rights.areKeptBy(rules.get(rules.size() - 1));
+  }
+
+  @Test
+  void theLossOfARoleEndsTheStream() {
+    assertThat(continues(reading(1, "a"), withRoles(reading(2, "a")))).isFalse();
+  }
+
+  @Test
+  void theDeletionOfTheUserEndsTheStream() {
+    AuthRules deleted = reading(2, "a").message(false).toBuilder().clearUsers().build();
+    assertThat(continues(reading(1, "a"), AuthImage.of(deleted))).isFalse();
+  }
+
+  @Test
+  void aLossIsNoticedAlthoughTheUserWasRootMeanwhile() {
+    assertThat(continues(reading(1, "ab"), withRoles(reading(2, "ab"), "root"), reading(3, "a")))
+        .isFalse();
+  }
+
+  @Test
+  void enabledAuthenticationEndsTheStreamOfAUserOtherThanRoot() {
+    AuthRules disabled =
+        reading(1, "a").message(false).toBuilder().setEnabled(false).build();
+    assertThat(continues(AuthImage.of(disabled), reading(2, "a"))).isFalse();
+    assertThat(continues(AuthImage.of(disabled), withRoles(reading(2, "a"), "root")))
+        .isTrue();
+  }
+
   @Test
   void aRequestThatOlderRulesAdmittedEndsTheStream() {
     StreamRights rights = new StreamRights(WEB);

@@ -136,6 +136,43 @@ class CoordinatorScript {
   }
 
   @Test
+  void lastAgentWithAConflictIsRolledBackBeforeTheLocks() {
+    beginLastAgentCommit();
+    assertThat(coordinator.on(new CommitEvent.Conflicted(1, A, "overwritten")))
+        .containsExactly(new RollBack(FIRST));
+    assertThat(coordinator.on(new RolledBack(1))).containsExactly(new RollBack(SECOND));
+  }
+
+  /** The commit may have been executed, and the record deleted since. */
+  @Test
+  void refusedHeartbeatRollsNothingBackDuringTheCommit() {
+    beginToCommit();
+    assertThat(coordinator.on(new CommitEvent.BeatDue())).containsExactly(new CommitStep.Beat());
+    assertThat(coordinator.on(new CommitEvent.BeatRefused())).isEmpty();
+    assertThat(coordinator.ended()).isFalse();
+  }
+
+  @Test
+  void heartbeatsBeginWithThePrimaryLockAndARefusedOneAborts() {
+    begin();
+    assertThat(coordinator.on(new CommitEvent.BeatDue())).isEmpty();
+    assertThat(coordinator.on(new Prewritten(1))).isEmpty();
+    assertThat(coordinator.on(new CommitEvent.BeatDue())).containsExactly(new CommitStep.Beat());
+    assertThat(coordinator.on(new CommitEvent.BeatRefused()))
+        .containsExactly(new RollBack(FIRST), new RollBack(SECOND));
+  }
+
+  /** Whoever meets the remaining locks needs the record. */
+  @Test
+  void recordStaysIfTheCommitOfAPartIsRefused() {
+    beginToCommit();
+    coordinator.on(new Committed(1, 10));
+    assertThat(coordinator.on(new Refused(2, RefusalCode.PERMISSION_DENIED, "denied")))
+        .isEmpty();
+    assertThat(coordinator.ended()).isTrue();
+  }
+
+  @Test
   void noRevisionIsRequestedBeforeTheLastLock() {
     begin();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();

@@ -11,6 +11,7 @@ import io.quorate.auth.Principal;
 import io.quorate.auth.Role;
 import io.quorate.auth.TxnSecret;
 import io.quorate.auth.User;
+import io.quorate.model.Protocol;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.etcd.auth.Permission;
@@ -83,6 +84,42 @@ class RequestRulesTest {
     assertThat(UntrustedSteps.confine(nested, WEB, 0).getUntrusted()).isTrue();
   }
 
+  private static Request confined(String request) throws ParseException {
+    return UntrustedSteps.confine(parse(request), WEB, Protocol.YIELDING_LOCKS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"txn {compares {range KEYS}}", "txn {success {range {range KEYS}}}"})
+  void aTxnIsUntrustedIfItReadsKeysThatItMayNotWrite(String txn) throws ParseException {
+    assertThat(confined(txn.replace("KEYS", "{start: 'a' end: 'b'}")).getUntrusted())
+        .isFalse();
+    assertThat(confined(txn.replace("KEYS", "{start: 'r' end: 's'}")).getUntrusted())
+        .isTrue();
+  }
+
+  @Test
+  void readLocksYieldOnKeysThatTheUserMayNotWrite() throws ParseException {
+    assertThat(confined("prewrite {reads {start: 'a' end: 'b'}}"))
+        .isEqualTo(parse("untrusted: true prewrite {reads {start: 'a' end: 'b'}}"));
+    String foreign = "prewrite {reads {start: 'r' end: 's'}}";
+    assertThat(confined(foreign).getPrewrite().getYielding()).isTrue();
+    assertThat(UntrustedSteps.confine(parse(foreign), WEB, Protocol.YIELDING_LOCKS - 1)
+            .getPrewrite()
+            .getYielding())
+        .isFalse();
+  }
+
+  @Test
+  void aUserQueuesAndReservesOnlyForKeysThatItMayWrite() throws ParseException {
+    String own = "lock_wait {range {start: 'a' end: 'b'} since: 5 writes: true}";
+    assertThat(confined(own)).isEqualTo(parse(own));
+    assertThat(confined("lock_wait {range {start: 'r' end: 's'} since: 5 writes: true}"))
+        .isEqualTo(parse("lock_wait {range {start: 'r' end: 's'}}"));
+    assertThat(confined(
+            "lock_wait {reservation {ranges {start: 'a' end: 'b'} ranges {start: 'r' end: 's'}}}"))
+        .isEqualTo(parse("lock_wait {reservation {ranges {start: 'a' end: 'b'}}}"));
+  }
+
   /** Parses a request in protobuf's text format, in which ID stands for the transaction id. */
   private static Optional<String> refusal(String text, ByteString id) throws ParseException {
     Request.Builder request = Request.newBuilder().setTxnSecret(SECRET.bytes());
@@ -152,6 +189,8 @@ class RequestRulesTest {
         "txn {failure {put {key: 'r'}}}",
         "txn {success {txn {failure {range {range {start: 'w' end: 'x'}}}}}}",
         "put {key: 'w' previous: true}",
+        "update {key: 'w'}",
+        "update {key: 'r'}",
         "delete_range {range {start: 'w' end: 'x'} previous: true}"
       })
   void bothBranchesAndPreviousValuesNeedPermissions(String request) throws ParseException {
