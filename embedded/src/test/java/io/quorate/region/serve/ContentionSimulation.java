@@ -9,6 +9,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.client.call.RegionOperation;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
@@ -17,7 +18,6 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.PutRequest;
-import io.quorate.proto.Request;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.raft.storage.RaftDatabase;
@@ -239,7 +239,9 @@ class ContentionSimulation {
       split(2);
       long[] written = new long[keys];
       for (int number = 0; number < keys; number++) {
-        write(wire(number), number, written);
+        SimWire wire = wire(number);
+        wire.lockConflicts = new SimTxnCalls(wire, oracle.port(1), number + 1);
+        write(wire, number, written);
       }
       TransactionClient transactions = client(keys);
       Txn delete = new Txn(
@@ -262,17 +264,16 @@ class ContentionSimulation {
     }
 
     private void write(SimWire wire, int number, long[] written) {
-      Request.Builder put = Request.newBuilder()
-          .setPut(PutRequest.newBuilder()
-              .setKey(key(number).toByteString())
-              .setValue(ByteString.copyFromUtf8("0")));
-      Futures.ignore(wire.request(key(number), KeyRange.single(key(number)), false, put)
-          .thenAccept(response -> {
-            written[number] += response.hasPut() ? 1 : 0;
-            if (!over) {
-              scheduler.execute(() -> write(wire, number, written));
-            }
-          }));
+      PutRequest put = PutRequest.newBuilder()
+          .setKey(key(number).toByteString())
+          .setValue(ByteString.copyFromUtf8("0"))
+          .build();
+      Futures.ignore(wire.execute(new RegionOperation.Put(key(number), put)).thenRun(() -> {
+        written[number]++;
+        if (!over) {
+          scheduler.execute(() -> write(wire, number, written));
+        }
+      }));
     }
 
     private SimWire wire(int number) {

@@ -11,14 +11,11 @@ import io.quorate.client.PutOptions;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
-import io.quorate.client.lease.LeaseCalls;
+import io.quorate.client.call.RegionOperation;
 import io.quorate.client.txn.Transaction;
-import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.Request;
-import io.quorate.proto.Response;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.region.serve.SimLeases.Client;
 import io.quorate.testing.Seeds;
@@ -28,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -108,6 +104,30 @@ class ProgressSimulation {
     run.addStandby(seed % 2 == 0);
     run.requireProgress(2 * SECOND, NO_STALL);
     assertThat(run.tally("fenced write").done).isGreaterThan(alone * 8 / 10);
+  }
+
+  /**
+   * A standby whose poll races with a lock gets one turn. So a write takes at most its refused
+   * attempt, that turn, and its next attempt. The oracle sends no slow messages here: they alone
+   * triple the time of a write, and would hide a second turn.
+   */
+  @Seeds(2)
+  void aStandbyDelaysAWriteOfTheLeaderAtMostOnce(long seed) {
+    Tally alone = fencedWrites(seed, /* standby= */ false);
+    Tally beside = fencedWrites(seed, /* standby= */ true);
+    assertThat(beside.slowest).isLessThan(3 * alone.slowest);
+    assertThat(beside.done).isGreaterThan(alone.done * 8 / 10);
+  }
+
+  private static Tally fencedWrites(long seed, boolean standby) {
+    Run run = new Run(seed);
+    run.sim.oracle.slow = 0;
+    run.addLeader();
+    if (standby) {
+      run.addStandby(seed % 2 == 0);
+    }
+    run.requireProgress(2 * SECOND, 100 * MILLISECOND);
+    return run.tally("fenced write");
   }
 
   /** The requests of one kind since the start of a measurement. */
@@ -235,11 +255,7 @@ class ProgressSimulation {
           new Compare(orders, Compare.Target.VERSION, Compare.Relation.GREATER, 0, Bytes.EMPTY);
       Txn compares = new Txn(List.of(exists), List.of(put("b/open")), List.of(put("b/closed")));
       add("comparison of a range", client -> inOneRegion(client, compares));
-      add(
-          "deletion of a range",
-          client -> send(
-              client,
-              request -> request.setDeleteRange(Messages.delete(orders, DeleteOptions.DEFAULT))));
+      add("deletion of a range", client -> client.delete(orders));
       add("function that reads a range", client -> transact(client, tx -> tx.range(orders)));
       add(
           "write of many keys",
@@ -343,15 +359,8 @@ class ProgressSimulation {
           tx -> body.apply(tx).thenApply(result -> true), SimTxnCalls.never());
     }
 
-    private CompletableFuture<Response> inOneRegion(Client client, Txn txn) {
-      return send(client, request -> request.setTxn(Messages.txn(txn)));
-    }
-
-    private CompletableFuture<Response> send(Client client, Consumer<Request.Builder> fill) {
-      return client.calls.call(
-          new LeaseCalls.Ask<>(
-              lock, null, true, 0, fill, Response.BodyCase.BODY_NOT_SET, response -> response),
-          SimLeaseCalls.NEVER);
+    private static CompletableFuture<?> inOneRegion(Client client, Txn txn) {
+      return client.calls.execute(RegionOperation.Commit.of(txn, 0));
     }
   }
 }

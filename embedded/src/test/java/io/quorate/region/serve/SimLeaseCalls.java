@@ -1,17 +1,15 @@
 package io.quorate.region.serve;
 
 import io.quorate.client.OutcomeUnknownException;
-import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.call.ComposedOperation;
+import io.quorate.client.call.OpKind;
+import io.quorate.client.call.RegionOperation;
 import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.route.RoutingTable;
-import io.quorate.client.txn.ForeignLock;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.RefusalCode;
-import io.quorate.proto.Request;
-import io.quorate.proto.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
-/**
- * Sends the requests of a lease client over a {@link SimWire}, and waits for locks as the SDK does.
- */
+/** Sends the requests of a lease client over a {@link SimWire}. */
 final class SimLeaseCalls implements LeaseCalls {
   /** The SDK measures its timeouts on the real clock. None of them must end in a simulation. */
   static final Duration NEVER = Duration.ofHours(1);
@@ -41,9 +37,31 @@ final class SimLeaseCalls implements LeaseCalls {
 
   @Override
   public <T> CompletableFuture<T> call(Ask<T> call, Duration timeout) {
+    return execute(new ComposedOperation<>(
+        OpKind.LEASE,
+        call.key(),
+        call.span(),
+        call.writes(),
+        /* respectsLocks= */ true,
+        call.sizeBytes(),
+        call.fill(),
+        call.answer(),
+        call.result()));
+  }
+
+  /** An operation that is held back is still sent after its caller has given up. */
+  <T> CompletableFuture<T> execute(RegionOperation<T> operation) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    wire.process().after(TIMEOUT_NANOS, () -> result.completeExceptionally(silence(call)));
-    wire.process().after(lateness.getAsLong(), () -> send(call, 0, result));
+    Runnable send =
+        () -> Futures.onComplete(wire.execute(operation, TIMEOUT_NANOS), (value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
+    wire.process().after(TIMEOUT_NANOS, () -> result.completeExceptionally(silence(operation)));
+    wire.process().after(lateness.getAsLong(), send);
     return result.thenCompose(value -> {
       CompletableFuture<T> resumed = new CompletableFuture<>();
       wire.process().after(lateness.getAsLong(), () -> resumed.complete(value));
@@ -51,39 +69,8 @@ final class SimLeaseCalls implements LeaseCalls {
     });
   }
 
-  private <T> void send(Ask<T> call, int tries, CompletableFuture<T> result) {
-    if (tries > 0 && result.isDone()) {
-      return;
-    }
-    Request.Builder request = Request.newBuilder();
-    call.fill().accept(request);
-    KeyRange span = call.span() == null ? KeyRange.single(call.key()) : call.span();
-    Futures.onComplete(
-        wire.request(call.key(), span, !call.writes(), request), (response, failure) -> {
-          if (response == null) {
-            result.completeExceptionally(
-                Futures.cause(failure) instanceof SimWire.Spanning
-                    ? new RefusedException(RefusalCode.SPANS_REGIONS, "several regions")
-                    : silence(call));
-          } else if (!response.hasRefusal()) {
-            result.complete(call.result().apply(response));
-          } else if (response.getRefusal().getCode() == RefusalCode.LOCKED) {
-            Futures.onComplete(
-                unblock(response, tries), (free, ignored) -> send(call, tries + 1, result));
-          } else {
-            result.completeExceptionally(RefusedException.of(response.getRefusal()));
-          }
-        });
-  }
-
-  private CompletableFuture<Void> unblock(Response refused, int tries) {
-    List<ForeignLock> locks =
-        refused.getRefusal().getLocksList().stream().map(ForeignLock::of).toList();
-    return txns.resolver().unblockWrite(locks, tries, SimTxnCalls.never());
-  }
-
-  private static RuntimeException silence(Ask<?> call) {
-    return call.writes()
+  private static RuntimeException silence(RegionOperation<?> operation) {
+    return operation.writes()
         ? new OutcomeUnknownException("no response")
         : new UnavailableException("no response");
   }

@@ -2,7 +2,9 @@ package io.quorate.region.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.lease.LeaseCalls;
+import io.quorate.client.DeleteResult;
+import io.quorate.client.PutResult;
+import io.quorate.client.call.RegionOperation;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePeers;
 import io.quorate.client.txn.TransactionClient;
@@ -13,10 +15,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
 import io.quorate.proto.DeleteRangeRequest;
-import io.quorate.proto.GetRequest;
 import io.quorate.proto.PutRequest;
-import io.quorate.proto.Request;
-import io.quorate.proto.Response;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.serve.call.RegionHostConfig;
@@ -27,9 +26,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Simulated regions whose stores run the real cleanup of leases and locks, and their clients. */
@@ -120,32 +119,26 @@ final class SimLeases {
       peers = new LeasePeers(calls, leases, transactions);
     }
 
-    CompletableFuture<Response> put(PutRequest.Builder put) {
-      return send(Bytes.of(put.getKey()), true, request -> request.setPut(put));
+    CompletableFuture<PutResult> put(PutRequest.Builder put) {
+      return calls.execute(new RegionOperation.Put(Bytes.of(put.getKey()), put.build()));
     }
 
-    CompletableFuture<Response> put(Bytes key, long lease) {
+    CompletableFuture<PutResult> put(Bytes key, long lease) {
       return put(PutRequest.newBuilder().setKey(key.toByteString()).setLease(lease));
     }
 
-    CompletableFuture<Response> delete(Bytes key) {
-      DeleteRangeRequest.Builder delete =
-          DeleteRangeRequest.newBuilder().setRange(Wire.range(KeyRange.single(key)));
-      return send(key, true, request -> request.setDeleteRange(delete));
+    CompletableFuture<DeleteResult> delete(Bytes key) {
+      return delete(KeyRange.single(key));
+    }
+
+    CompletableFuture<DeleteResult> delete(KeyRange ofOneRegion) {
+      DeleteRangeRequest delete =
+          DeleteRangeRequest.newBuilder().setRange(Wire.range(ofOneRegion)).build();
+      return calls.execute(new RegionOperation.Delete(ofOneRegion, delete, 0));
     }
 
     CompletableFuture<Boolean> exists(Bytes key) {
-      GetRequest.Builder get = GetRequest.newBuilder().setKey(key.toByteString());
-      return send(key, false, request -> request.setGet(get))
-          .thenApply(response -> response.getGet().hasKv());
-    }
-
-    private CompletableFuture<Response> send(
-        Bytes key, boolean writes, Consumer<Request.Builder> fill) {
-      return calls.call(
-          new LeaseCalls.Ask<>(
-              key, null, writes, 0, fill, Response.BodyCase.BODY_NOT_SET, response -> response),
-          SimLeaseCalls.NEVER);
+      return calls.execute(RegionOperation.Get.of(key)).thenApply(Optional::isPresent);
     }
   }
 

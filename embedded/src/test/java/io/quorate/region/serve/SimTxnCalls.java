@@ -6,6 +6,9 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.call.LockConflicts;
+import io.quorate.client.call.RegionOperation;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.client.txn.CommitEvent;
@@ -35,7 +38,7 @@ import io.quorate.proto.ForgetTxnRequest;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.PrewriteRequest;
 import io.quorate.proto.RangeRequest;
-import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Refusal;
 import io.quorate.proto.Request;
 import io.quorate.proto.Resolution;
 import io.quorate.proto.ResolveLocksRequest;
@@ -59,7 +62,7 @@ import java.util.function.Function;
  * Sends the requests of a client's coordinator and lock resolver over a {@link SimWire}. Owned by
  * one client of a simulation.
  */
-final class SimTxnCalls implements CommitRequests, LockRequests {
+final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
   private final SimWire wire;
   private final SimOracle.Port oracle;
   private final SimTimers timers;
@@ -75,6 +78,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     this.clientId = clientId;
     this.timers = new SimTimers(wire.process());
     this.resolver = new LockResolver(this, TransactionLimits.defaults());
+    wire.lockConflicts = this;
   }
 
   LockResolver resolver() {
@@ -139,7 +143,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
       long deadlineNanos,
       AnswerMemory memory) {
     return readsDelivered
-        .thenCompose(sent -> read(new Scan(range, options.revision(), yields), List.of(), 0))
+        .thenCompose(sent -> read(new Scan(range, options.revision(), yields)))
         .thenApply(kvs -> Selecting.of(kvs, options, options.revision()));
   }
 
@@ -150,47 +154,52 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     }
   }
 
-  private CompletableFuture<List<KeyValue>> read(Scan scan, List<Bytes> past, int tries) {
+  private CompletableFuture<List<KeyValue>> read(Scan scan) {
     List<CompletableFuture<List<KeyValue>>> all = new ArrayList<>();
     for (KeyRange piece : split(scan.range())) {
-      RangeRequest.Builder body =
-          RangeRequest.newBuilder().setRange(Wire.range(piece)).setRevision(scan.revision());
-      Request.Builder request = Request.newBuilder().setRange(body);
-      past.forEach(txn -> request.addPastTxns(txn.toByteString()));
-      all.add(wire.request(piece.start(), piece, true, request)
-          .thenCompose(response -> found(response, scan.of(piece), past, tries))
-          .exceptionallyCompose(failure -> cause(failure) instanceof SimWire.Spanning
-              ? read(scan.of(piece), past, tries)
+      RangeRequest body = RangeRequest.newBuilder()
+          .setRange(Wire.range(piece))
+          .setRevision(scan.revision())
+          .build();
+      all.add(wire.execute(new RegionOperation.RangePart(piece, body, !scan.yields()))
+          .thenApply(RangeResult::kvs)
+          .exceptionallyCompose(failure -> cause(failure) instanceof RefusedException refused
+              ? readAgain(scan.of(piece), refused)
               : CompletableFuture.failedFuture(failure)));
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
         .thenApply(done -> all.stream().flatMap(one -> one.join().stream()).toList());
   }
 
-  private CompletableFuture<List<KeyValue>> found(
-      Response response, Scan scan, List<Bytes> past, int tries) {
-    if (!response.hasRefusal()) {
-      return CompletableFuture.completedFuture(
-          response.getRange().getKvsList().stream().map(KeyValue::of).toList());
-    }
-    if (response.getRefusal().getCode() != RefusalCode.LOCKED) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException("a read is refused: " + response.getRefusal()));
-    }
-    List<ForeignLock> locks =
-        response.getRefusal().getLocksList().stream().map(ForeignLock::of).toList();
-    if (scan.yields()) {
-      return resolver
-          .settle(locks, never())
-          .thenCompose(stay -> stay.isEmpty()
-              ? read(scan, past, tries)
-              : CompletableFuture.failedFuture(new KeyLockedException(stay)));
-    }
-    return resolver.unblockRead(locks, scan.revision(), tries, never()).thenCompose(passed -> {
-      List<Bytes> more = new ArrayList<>(past);
-      more.addAll(passed);
-      return read(scan, more, tries + 1);
-    });
+  private CompletableFuture<List<KeyValue>> readAgain(Scan scan, RefusedException refused) {
+    return switch (refused.code()) {
+      case SPANS_REGIONS -> read(scan);
+      case LOCKED ->
+        resolver
+            .settle(locks(refused.refusal()), never())
+            .thenCompose(stay -> stay.isEmpty()
+                ? read(scan)
+                : CompletableFuture.failedFuture(new KeyLockedException(stay)));
+      default -> CompletableFuture.failedFuture(refused);
+    };
+  }
+
+  private static List<ForeignLock> locks(Refusal refusal) {
+    return refusal.getLocksList().stream().map(ForeignLock::of).toList();
+  }
+
+  @Override
+  public CompletableFuture<Void> unblockWrite(Refusal refusal, int tries, long deadlineNanos) {
+    return resolver.unblockWrite(locks(refusal), tries, never());
+  }
+
+  @Override
+  public CompletableFuture<List<Bytes>> unblockRead(
+      Refusal refusal, long revision, int tries, long deadlineNanos) {
+    CompletableFuture<Long> above = revision > 0 || tries == 0
+        ? CompletableFuture.completedFuture(revision)
+        : current(never()).exceptionally(failure -> 0L);
+    return above.thenCompose(known -> resolver.unblockRead(locks(refusal), known, tries, never()));
   }
 
   /**
@@ -318,10 +327,14 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
       }
       head.spans().forEach(span -> last.addSpans(Wire.range(span)));
       return event(
-          part,
-          0,
-          wire.request(part.key(), part.span(), false, Request.newBuilder().setPrewrite(last)),
-          response -> new CommitEvent.Committed(part.number(), response.getRevision()));
+              part,
+              0,
+              wire.request(part.key(), part.span(), false, Request.newBuilder().setPrewrite(last)),
+              response -> new CommitEvent.Committed(part.number(), response.getRevision()))
+          .exceptionallyCompose(failure -> cause(failure) instanceof UnavailableException
+              ? CompletableFuture.completedFuture(
+                  new CommitEvent.Conflicted(part.number(), Bytes.EMPTY, "not executed"))
+              : CompletableFuture.failedFuture(failure));
     }
     CommitRequest.Builder body = CommitRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())

@@ -1,30 +1,51 @@
 package io.quorate.region.serve;
 
+import io.quorate.auth.Principal;
+import io.quorate.client.RefusedException;
+import io.quorate.client.call.ComposedOperation;
+import io.quorate.client.call.LockConflicts;
+import io.quorate.client.call.OpKind;
+import io.quorate.client.call.RegionOperation;
+import io.quorate.client.call.SimRegionClient;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
-import io.quorate.model.Wire;
+import io.quorate.model.RegionId;
+import io.quorate.model.StoreId;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.serve.call.RegionRequest;
+import io.quorate.store.serve.SimExchange;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated connection of a client to the regions. Requests and responses are delayed, lost,
+ * Simulated network between a client and the regions. The SDK's retries run at one end, and the
+ * store's stream and permission check at the other. Requests and responses are delayed, lost,
  * duplicated and reordered, and some requests go to replicas that are not the leader. Owned by one
  * client of a simulation.
  */
 final class SimWire {
-  private static final int TRIES_MAX = 24;
   private static final long MILLISECOND = 1_000_000;
+  private static final long TIMEOUT_NANOS = 15_000 * MILLISECOND;
+
+  /** Maximum delay of a late message. */
+  static final long LATE_NANOS = 4_000 * MILLISECOND;
 
   /**
    * Quality of the network.
    *
    * @param lost fraction of messages that are lost
-   * @param doubled fraction of requests that are delivered twice
+   * @param doubled fraction of idempotent requests that are delivered twice
    * @param late fraction of messages that are delayed by seconds
    * @param astray fraction of requests that go to a random replica
    * @param slowest maximum delay of all other messages, in nanoseconds
@@ -45,13 +66,6 @@ final class SimWire {
     static final Weather FINE = new Weather(0, 0, 0, 0, MILLISECOND / 5, 1500, 0);
   }
 
-  /** Thrown if a request got no response. The request may have been executed. */
-  static final class NoResponse extends RuntimeException {
-    NoResponse(String reason) {
-      super(reason);
-    }
-  }
-
   /** Thrown if the keys of a request are in several regions. */
   static final class Spanning extends RuntimeException {
     Spanning() {
@@ -61,27 +75,44 @@ final class SimWire {
 
   private final SimRegions cluster;
   private final SimScheduler scheduler;
-  private final Weather weather;
   private final long clientId;
   private final SimProcess process;
-  private final SimLink toStores;
-  private final SimLink fromStores;
+  private final SimRegionClient client;
+  private final SimExchange exchange;
+  private Connection connection;
   private BiConsumer<Request, Response> observer = (request, response) -> {};
-  private long requests;
+
+  Weather weather;
+
+  /** Needed only by operations that wait for locks. */
+  @Nullable
+  LockConflicts lockConflicts;
+
+  /** The client's user, in a cluster that has users. */
+  Optional<SimUser> user = Optional.empty();
+
+  /** Fraction of the requests that a store refuses for lack of space, outside of any log. */
+  double noSpace;
 
   SimWire(SimRegions cluster, Weather weather, long clientId, SimProcess process) {
-    this.toStores = new SimLink(cluster.scheduler, weather.held());
-    this.fromStores = new SimLink(cluster.scheduler, weather.held());
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.weather = weather;
     this.clientId = clientId;
     this.process = process;
+    this.client = new SimRegionClient(() -> Objects.requireNonNull(lockConflicts));
+    this.exchange = new SimExchange(clientId);
+    this.connection = new Connection();
   }
 
-  /** Reports each response when its store sends it, also one that the client never receives. */
+  /** Reports each response when its region sends it, also one that the client never receives. */
   void observe(BiConsumer<Request, Response> next) {
     observer = next;
+  }
+
+  /** Gives later calls a connection that the stalls of earlier ones do not hold up. */
+  void reconnect() {
+    connection = new Connection();
   }
 
   SimProcess process() {
@@ -93,102 +124,136 @@ final class SimWire {
     return cluster.freshest(key);
   }
 
+  /** Runs an operation of the SDK. */
+  <T> CompletableFuture<T> execute(RegionOperation<T> operation) {
+    return execute(operation, TIMEOUT_NANOS);
+  }
+
+  <T> CompletableFuture<T> execute(RegionOperation<T> operation, long timeoutNanos) {
+    return client.execute(operation, timeoutNanos, connection);
+  }
+
   /**
-   * Sends a request to the region of the range until it returns a result.
+   * Sends a request like a step of a transaction, which does not wait for locks. A refusal is
+   * returned as a response.
    *
-   * @param repeatable whether the request may be retried and delivered twice
+   * @param idempotent whether the request has no further effect if it is executed again
    */
   CompletableFuture<Response> request(
-      Bytes key, KeyRange span, boolean repeatable, Request.Builder body) {
-    CompletableFuture<Response> response = new CompletableFuture<>();
+      Bytes key, KeyRange span, boolean idempotent, Request.Builder body) {
     Request request = body.build();
-    process.run(() -> attempt(key, span, repeatable, request, 1, response));
-    return response;
+    return execute(new ComposedOperation<>(
+            OpKind.LOCKS,
+            key,
+            span,
+            /* writes= */ !idempotent,
+            /* respectsLocks= */ false,
+            request.getSerializedSize(),
+            message -> message.mergeFrom(request),
+            request.hasCheckTxn() || request.hasTxnHeartbeat()
+                ? Response.BodyCase.TXN_STATE
+                : Response.BodyCase.valueOf(request.getBodyCase().name()),
+            response -> response))
+        .exceptionallyCompose(SimWire::refusal);
   }
 
-  private void attempt(
-      Bytes key,
-      KeyRange span,
-      boolean repeatable,
-      Request body,
-      int number,
-      CompletableFuture<Response> reply) {
-    if (number > TRIES_MAX) {
-      reply.completeExceptionally(new NoResponse("no answer in " + TRIES_MAX + " tries"));
+  private static CompletableFuture<Response> refusal(Throwable failure) {
+    if (!(Futures.cause(failure) instanceof RefusedException refused)) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    return refused.code() == RefusalCode.SPANS_REGIONS
+        ? CompletableFuture.failedFuture(new Spanning())
+        : CompletableFuture.completedFuture(
+            Response.newBuilder().setRefusal(refused.refusal()).build());
+  }
+
+  private void serve(StoreId store, Request request, Consumer<Response> sink) {
+    exchange.serve(
+        store,
+        user.map(known -> known.viewOf((int) store.value())),
+        user.isPresent() ? SimUser.PRINCIPAL : Principal.ANONYMOUS,
+        request,
+        // In tasks of their own: inside a batch, the real clock would decide what runs first.
+        (admitted, reply) -> scheduler.execute(() ->
+            dispatch(store, admitted, response -> scheduler.execute(() -> reply.accept(response)))),
+        sink);
+  }
+
+  private void dispatch(StoreId store, Request request, Consumer<Response> sink) {
+    if (scheduler.chance(noSpace)) {
+      sink.accept(Response.newBuilder()
+          .setRefusal(Refusal.newBuilder().setCode(RefusalCode.NO_SPACE))
+          .build());
       return;
     }
-    RegionDescriptor region = owner(key);
-    if (!region.range().contains(span)) {
-      reply.completeExceptionally(new Spanning());
-      return;
+    cluster
+        .host((int) store.value(), new RegionId(request.getRegionId()))
+        .ifPresent(host -> host.handle(new RegionRequest(request, "", 0, clientId), response -> {
+          observer.accept(request, response);
+          sink.accept(response);
+        }));
+  }
+
+  /** The two directions of a connection to all stores. */
+  private final class Connection implements SimRegionClient.Network {
+    private final SimLink toStores = new SimLink(scheduler, weather.held());
+    private final SimLink fromStores = new SimLink(scheduler, weather.held());
+
+    @Override
+    public long nanos() {
+      return scheduler.nanos();
     }
-    int leader = cluster.leaderStore(region.id());
-    int store = leader == 0 || scheduler.chance(weather.astray())
-        ? (int) scheduler.pick(1, cluster.stores())
-        : leader;
-    int timeout = (int) scheduler.pick(weather.timeout(), 20L * weather.timeout());
-    Request request = body.toBuilder()
-        .setRequestId(++requests)
-        .setRegionId(region.id().value())
-        .setEpoch(Wire.epoch(region.epoch()))
-        .setTimeoutMs(timeout)
-        .build();
-    boolean[] over = {false};
-    Runnable again =
-        () -> process.run(() -> attempt(key, span, repeatable, body, number + 1, reply));
-    int copies = repeatable && scheduler.chance(weather.doubled()) ? 2 : 1;
-    for (int copy = 0; copy < copies; copy++) {
-      deliver(
-          toStores,
-          () -> cluster
-              .host(store, region.id())
-              .ifPresent(host ->
-                  host.handle(new RegionRequest(request, "", 0, clientId), response -> {
-                    observer.accept(request, response);
-                    deliver(
-                        fromStores,
-                        () -> process.run(() -> {
-                          if (!over[0]) {
-                            over[0] = true;
-                            onMessage(response, repeatable, again, reply);
-                          }
-                        }));
-                  })));
+
+    @Override
+    public double jitter() {
+      return scheduler.random().nextDouble();
     }
-    process.after(timeout * MILLISECOND * 2, () -> {
-      if (!over[0]) {
-        over[0] = true;
-        pendingRequests("silence", repeatable, again, reply);
+
+    @Override
+    public void after(long nanos, Runnable task) {
+      process.after(nanos, task);
+    }
+
+    @Override
+    public RegionDescriptor owner(Bytes key) {
+      return cluster.freshest(key);
+    }
+
+    @Override
+    public Peer selectPeer(RegionDescriptor region) {
+      int leader = cluster.leaderStore(region.id());
+      long store = leader == 0 || scheduler.chance(weather.astray())
+          ? scheduler.pick(1, cluster.stores())
+          : leader;
+      return region.peerOn(new StoreId(store)).orElseThrow();
+    }
+
+    @Override
+    public long attemptNanos() {
+      return scheduler.pick(weather.timeout(), 20L * weather.timeout()) * MILLISECOND;
+    }
+
+    @Override
+    public void send(Peer to, Request request, Consumer<Response> sink) {
+      boolean idempotent = request.getSequence() == 0;
+      int copies = idempotent && scheduler.chance(weather.doubled()) ? 2 : 1;
+      for (int copy = 0; copy < copies; copy++) {
+        deliver(
+            toStores,
+            () -> serve(
+                to.store(),
+                request,
+                response -> deliver(fromStores, () -> process.run(() -> sink.accept(response)))));
       }
-    });
-  }
-
-  private void deliver(SimLink link, Runnable message) {
-    if (!scheduler.chance(weather.lost())) {
-      long delay = scheduler.chance(weather.late())
-          ? scheduler.pick(0, 4_000 * MILLISECOND)
-          : scheduler.pick(10_000, weather.slowest());
-      scheduler.after(delay + link.nextDelay(), message);
     }
-  }
 
-  private void onMessage(
-      Response response, boolean repeatable, Runnable again, CompletableFuture<Response> reply) {
-    if (!response.hasRegionError()) {
-      reply.complete(response);
-    } else if (response.getRegionError().hasIndeterminate()) {
-      pendingRequests(response.getRegionError().getMessage(), repeatable, again, reply);
-    } else {
-      scheduler.after(scheduler.pick(MILLISECOND, 60 * MILLISECOND), again);
-    }
-  }
-
-  private void pendingRequests(
-      String reason, boolean repeatable, Runnable again, CompletableFuture<Response> response) {
-    if (repeatable) {
-      scheduler.after(scheduler.pick(MILLISECOND, 30 * MILLISECOND), again);
-    } else {
-      response.completeExceptionally(new NoResponse(reason));
+    private void deliver(SimLink link, Runnable message) {
+      if (!scheduler.chance(weather.lost())) {
+        long delay = scheduler.chance(weather.late())
+            ? scheduler.pick(0, LATE_NANOS)
+            : scheduler.pick(10_000, weather.slowest());
+        scheduler.after(delay + link.nextDelay(), message);
+      }
     }
   }
 }

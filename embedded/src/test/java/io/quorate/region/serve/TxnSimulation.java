@@ -51,11 +51,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * and the regions' hosts and state machines use simulated time, logs, oracle and connections.
  * Messages are lost, delayed, duplicated and reordered. Clients die at any step or pause for longer
  * than their lock TTL. Leaders change, stores crash, and regions are split and merged. At the end,
- * the history must be strictly serializable, and no lock may be left.
+ * the history must be strictly serializable, and no lock may be left. After the last fault, new
+ * transactions must commit within a bound.
  */
 class TxnSimulation {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1000 * MILLISECOND;
+
+  /**
+   * Time from the end of the last fault in which new transactions commit. The last late message may
+   * lock a key for a dead client, and the transactions need a second after that lock has expired.
+   */
+  private static final long RECOVERY =
+      SimWire.LATE_NANOS + TransactionLimits.defaults().lockTtl().toNanos() + SECOND;
 
   @RegisterExtension
   static final SimDisks DISKS = new SimDisks();
@@ -149,6 +157,7 @@ class TxnSimulation {
     private static final String COMMON = "x";
     private static final String SECOND_COMMON = "y5";
     private static final String LOG = "y6/";
+    private static final double ORACLE_LOSS = 0.02;
     private static final SimWire.Weather LATE_CLEANUP =
         new SimWire.Weather(0, 0.15, 0.05, 0, 3 * MILLISECOND, 30, 0.05);
 
@@ -160,6 +169,7 @@ class TxnSimulation {
     private final int clients;
     private final int each;
     private final List<SeenTxn> history = new ArrayList<>();
+    private final List<SimWire> wires = new ArrayList<>();
     private long nextTxn;
     private long nextValue;
     private int busy;
@@ -188,7 +198,7 @@ class TxnSimulation {
       this.bad = bad;
       this.changesRegions = changesRegions;
       scheduler = new SimScheduler(seed);
-      oracle = new SimOracle(scheduler, bad ? 0.02 : 0, 2 * MILLISECOND);
+      oracle = new SimOracle(scheduler, bad ? ORACLE_LOSS : 0, 2 * MILLISECOND);
       cluster = new SimRegions(
           scheduler,
           oracle,
@@ -222,9 +232,13 @@ class TxnSimulation {
         }
       }
       scheduler.runUntil(() -> busy == 0, 20 * SECOND);
+      if (bad && !late) {
+        requireProgressAfterFaults();
+      }
       heal();
       if (late) {
         outliveLateMessages();
+        requireProgressAfterFaults();
       } else {
         // The final reads are at different revisions, so a slow client must not commit between
         // them.
@@ -292,13 +306,46 @@ class TxnSimulation {
       over = true;
       for (int round = 0; round < 6; round++) {
         scheduler.runFor(SECOND);
-        for (int store = 1; store <= cluster.stores(); store++) {
-          if (!cluster.isUp(store)) {
-            cluster.start(store);
-          }
-        }
-        cluster.electMissing();
+        startStoresAndLeaders();
       }
+    }
+
+    private void startStoresAndLeaders() {
+      for (int store = 1; store <= cluster.stores(); store++) {
+        if (!cluster.isUp(store)) {
+          cluster.start(store);
+        }
+      }
+      cluster.electMissing();
+    }
+
+    /**
+     * Ends all faults. Two new clients then append to all keys, and so meet whatever the faults
+     * have left. The logs and the oracle have their faults again in the checks that follow.
+     */
+    private void requireProgressAfterFaults() {
+      over = true;
+      wires.forEach(wire -> wire.weather = SimWire.Weather.CALM);
+      cluster.setFaults(SimFaults.none());
+      cluster.reliableMessages = true;
+      oracle.lost = 0;
+      List<Client> fresh = List.of(new Client(901, false), new Client(902, false));
+      for (Client client : fresh) {
+        busy++;
+        client.appendsToAll = true;
+        client.next(1);
+      }
+      long end = scheduler.nanos() + RECOVERY;
+      while (scheduler.nanos() < end && !fresh.stream().allMatch(client -> client.gone)) {
+        startStoresAndLeaders();
+        scheduler.runFor(SECOND / 20);
+      }
+      assertThat(fresh.stream().map(client -> client.last))
+          .as("CommitsAfterTheLastFault")
+          .containsOnly(Outcome.COMMITTED);
+      cluster.setFaults(SimFaults.bad());
+      cluster.reliableMessages = false;
+      oracle.lost = ORACLE_LOSS;
     }
 
     /** Runs until all clients have ended and their last messages have arrived. */
@@ -408,7 +455,7 @@ class TxnSimulation {
       }
       assertThat(history.stream().filter(txn -> txn.outcome() == Outcome.COMMITTED))
           .as("%s", history)
-          .hasSizeGreaterThanOrEqualTo(bad ? 1 : clients * each + 1);
+          .hasSizeGreaterThanOrEqualTo((bad ? 2 : clients * each) + 1);
       // Retry: some replicas may not yet have applied late entries. Real differences remain.
       for (int round = 0; round < 5; round++) {
         scheduler.runFor(2 * SECOND);
@@ -464,6 +511,10 @@ class TxnSimulation {
       private final SimWire wire;
       private final SimProcess process = new SimProcess(scheduler);
       private boolean gone;
+      private boolean appendsToAll;
+
+      /** Outcome of the last transaction that has ended. */
+      private Outcome last = Outcome.UNKNOWN;
 
       Client(int number, boolean crashing) {
         SimWire.Weather weather = bad && crashing
@@ -471,6 +522,7 @@ class TxnSimulation {
             : SimWire.Weather.CALM;
         wire = new SimWire(cluster, weather, number, process);
         wire.observe(outcomes::observe);
+        wires.add(wire);
         calls = new SimTxnCalls(wire, oracle.port(1), number);
         transactions = new TransactionClient(
             calls, calls.resolver(), TransactionLimits.defaults(), Duration.ofSeconds(10), step -> {
@@ -508,7 +560,7 @@ class TxnSimulation {
         long[] started = {scheduler.nanos()};
         int place = history.size();
         history.add(new SeenTxn(id, List.of(), Outcome.ABORTED, 0, 0));
-        List<Integer> drawn = draw();
+        List<Integer> drawn = appendsToAll ? List.of(4, 5, 6, 7) : draw();
         Futures.onComplete(
             transactions.transact(
                 tx -> {
@@ -537,6 +589,7 @@ class TxnSimulation {
               Outcome outcome = failure == null
                   ? Outcome.COMMITTED
                   : isUnknown(failure) ? Outcome.UNKNOWN : Outcome.ABORTED;
+              last = outcome;
               history.set(
                   place,
                   new SeenTxn(
@@ -588,7 +641,7 @@ class TxnSimulation {
         while (cause instanceof CompletionException && cause.getCause() != null) {
           cause = cause.getCause();
         }
-        return cause instanceof OutcomeUnknownException || cause instanceof SimWire.NoResponse;
+        return cause instanceof OutcomeUnknownException;
       }
 
       private CompletableFuture<Void> scan(Transaction tx, List<Step> steps) {

@@ -34,7 +34,7 @@ public final class SimGroup<R> {
 
   private final SimScheduler scheduler;
   private final GroupSeed seed;
-  private final SimFaults faults;
+  private SimFaults faults;
   private final Map<ReplicaId, SimLog<R>> running = new LinkedHashMap<>();
   private final List<LogEntry> committed = new ArrayList<>();
   /**
@@ -187,6 +187,11 @@ public final class SimGroup<R> {
 
   SimScheduler scheduler() {
     return scheduler;
+  }
+
+  /** Changes the faults of later messages. */
+  public void setFaults(SimFaults next) {
+    faults = next;
   }
 
   SimFaults faults() {

@@ -17,11 +17,19 @@ import java.util.function.Supplier;
  */
 final class SimOracle {
   private final SimScheduler scheduler;
-  private final double lost;
   private final long maxDelayNanos;
   private long revision = 1;
   private long term = 1;
   private long delayedRevision;
+
+  /** Fraction of the requests and responses that are lost. */
+  double lost;
+
+  /** Fraction of the messages that take up to twenty times as long as the others. */
+  double slow = 0.05;
+
+  /** Revision of the users and roles. */
+  long authRevision;
 
   /** The level of the cluster. It must be set before the stores are created. */
   int featureLevel = FeatureLevels.NEWEST;
@@ -46,7 +54,7 @@ final class SimOracle {
   }
 
   OracleState state() {
-    return new OracleState(revision, 0, 0, featureLevel, term);
+    return new OracleState(revision, 0, authRevision, featureLevel, term);
   }
 
   /**
@@ -63,7 +71,7 @@ final class SimOracle {
   }
 
   private long delay() {
-    return scheduler.chance(0.05)
+    return scheduler.chance(slow)
         ? scheduler.pick(0, 20 * maxDelayNanos)
         : scheduler.pick(0, maxDelayNanos);
   }

@@ -96,7 +96,7 @@ final class SimRegions {
   final Bytes prefix;
   final RegionDescriptor first;
   private final AtomicLong lastId;
-  private final SimFaults faults;
+  private SimFaults faults;
   private final List<SimDisk> disks;
   private final RegionHostConfig config;
   final Map<RegionId, SimGroup<EntryResult>> groups = new TreeMap<>();
@@ -187,6 +187,12 @@ final class SimRegions {
 
   private RegionId newId() {
     return new RegionId(lastId.incrementAndGet());
+  }
+
+  /** Changes the faults of all logs. */
+  void setFaults(SimFaults next) {
+    faults = next;
+    groups.values().forEach(group -> group.setFaults(next));
   }
 
   int stores() {
