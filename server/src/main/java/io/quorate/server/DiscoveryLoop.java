@@ -91,7 +91,7 @@ final class DiscoveryLoop {
         // Calls of the other cluster must not keep it from creating its own.
         directory.write(ServerIdentity.empty(
             own.incarnation(), directory.hasStoreData() ? own.stage() : Stage.NEW));
-        throw new StoreStartException(refuse.cause().message());
+        throw StoreStartException.of(refuse.cause().notAdmitted());
       }
       if (!(step instanceof Step.Wait wait)) {
         return (Step.Start) step;

@@ -5,6 +5,7 @@ import io.quorate.client.placement.MembersClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.model.NotAdmitted;
 import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
@@ -56,7 +57,7 @@ final class MembershipLoop implements AutoCloseable {
   private final ServerDirectory directory;
   private final Member member;
   private final Registration registration;
-  private final Consumer<String> onServerRemoval;
+  private final Consumer<NotAdmitted> onServerRemoval;
   private final RepeatedFailureLog failures = new RepeatedFailureLog(
       "following the PD group failed",
       (message, failure) -> LOG.warn(
@@ -78,7 +79,7 @@ final class MembershipLoop implements AutoCloseable {
       ServerDirectory directory,
       Member member,
       Registration registration,
-      Consumer<String> onServerRemoval) {
+      Consumer<NotAdmitted> onServerRemoval) {
     this.registration = registration;
     this.onServerRemoval = onServerRemoval;
     this.group = group;
@@ -103,7 +104,7 @@ final class MembershipLoop implements AutoCloseable {
     try {
       // First, so that PD knows to which server a new member belongs.
       ChangeServerResponse response = registration.refresh(group).join();
-      Optional<String> refusal = refusal(response);
+      Optional<NotAdmitted> refusal = refusal(response);
       if (refusal.isPresent()) {
         stop(response, refusal.get());
         refused = true;
@@ -128,14 +129,14 @@ final class MembershipLoop implements AutoCloseable {
   }
 
   /** An older leader only reports the role. */
-  private static Optional<String> refusal(ChangeServerResponse response) {
+  private static Optional<NotAdmitted> refusal(ChangeServerResponse response) {
     return response.getMember().getRole() == ServerMember.Role.REMOVED
-        ? Optional.of(AdmissionRule.Refusal.REMOVED.message())
-        : Optional.of(response.getNotAdmitted()).filter(reason -> !reason.isEmpty());
+        ? Optional.of(AdmissionRule.Refusal.REMOVED.notAdmitted())
+        : NotAdmitted.in(response);
   }
 
   /** With the stored records, the next start is refused even if it reaches no other server. */
-  private void stop(ChangeServerResponse response, String reason) {
+  private void stop(ChangeServerResponse response, NotAdmitted reason) {
     try {
       registration.store(response);
     } finally {

@@ -3,10 +3,10 @@ package io.quorate.server;
 import io.quorate.client.placement.MembersClient;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.model.NotAdmitted;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
-import io.quorate.proto.PlacementError;
 import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.StoreStats;
@@ -57,9 +57,9 @@ final class Registration implements StoreOwner {
         .servers()
         .change(ChangeServerRequest.newBuilder().setRegister(start.claim()))
         .thenApply(response -> {
-          if (!response.getNotAdmitted().isEmpty()) {
-            throw new PlacementException(PlacementError.Code.INVALID, response.getNotAdmitted());
-          }
+          NotAdmitted.in(response).ifPresent(cause -> {
+            throw new PlacementException(cause);
+          });
           return response.hasMember()
               ? response.getMember().getMemberId()
               : joined.store().value();

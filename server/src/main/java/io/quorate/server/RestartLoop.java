@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import io.quorate.client.transport.IoThreads;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.model.NotAdmitted;
 import io.quorate.proto.ServerDescription;
 import io.quorate.server.RestartRule.Step;
 import io.quorate.store.StoreStartException;
@@ -58,7 +59,7 @@ final class RestartLoop implements AutoCloseable {
       if (step instanceof Step.Start) {
         return;
       } else if (step instanceof Step.Refuse refuse) {
-        throw new StoreStartException(refuse.cause().message());
+        throw StoreStartException.of(refuse.cause().notAdmitted());
       } else if (step instanceof Step.Wait wait) {
         if (round % ROUNDS_PER_LOG == 0 || !wait.reason().equals(logged)) {
           logged = wait.reason();
@@ -79,12 +80,12 @@ final class RestartLoop implements AutoCloseable {
    * @param onRefusal receives the reason if the server must stop after all
    * @param onDoubt must stop the PD member, and begin the start again
    */
-  void watch(Consumer<String> onRefusal, Runnable onDoubt) {
+  void watch(Consumer<NotAdmitted> onRefusal, Runnable onDoubt) {
     thread
         .task("check of the server's directory", () -> {
           Step step = start.recheck(this::describe);
           if (step instanceof Step.Refuse refuse) {
-            onRefusal.accept(refuse.cause().message());
+            onRefusal.accept(refuse.cause().notAdmitted());
           } else if (!(step instanceof Step.Start)) {
             onDoubt.run();
           }

@@ -11,6 +11,7 @@ import io.quorate.concurrent.Termination;
 import io.quorate.health.HealthProbe;
 import io.quorate.health.ProcessHealth;
 import io.quorate.health.ProcessHealth.Condition;
+import io.quorate.model.NotAdmitted;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.ServerMembers;
 import io.quorate.placement.node.InheritedSettings;
@@ -18,7 +19,6 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
 import io.quorate.placement.node.SharedPorts;
-import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.proto.CallBackRequest;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementMember;
@@ -68,6 +68,10 @@ public final class ServerNode implements AutoCloseable {
   private final MeterRegistry metrics;
   private final Deque<AutoCloseable> parts;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
+
+  /** A refusal that another thread has found. It is set before the failure completes. */
+  private volatile Optional<NotAdmitted> refusal = Optional.empty();
+
   private volatile List<PlacementMember> knownMembers = List.of();
 
   private final ServerDirectory directory;
@@ -171,7 +175,7 @@ public final class ServerNode implements AutoCloseable {
         directory,
         new OwnMember(storeConfig),
         registration,
-        failure::complete);
+        this::refuse);
     parts.push(membership);
     membership.start();
     parts.push(address);
@@ -248,7 +252,7 @@ public final class ServerNode implements AutoCloseable {
         startPlacement(storeConfig);
       }
       if (restarts) {
-        check.watch(failure::complete, () -> {
+        check.watch(this::refuse, () -> {
           stopPlacement();
           abandoned.complete("the data directories of the servers are compared again");
         });
@@ -268,13 +272,20 @@ public final class ServerNode implements AutoCloseable {
       if (e.retiredStore().isPresent() && placement.isPresent()) {
         RetiredVoter.awaitRemoval(config, members(), identity.placementId(), failure);
       }
-      if (AdmissionRule.Refusal.in(String.valueOf(e.getMessage())).isPresent() && isUnused()) {
+      StoreStartException cause =
+          e.notAdmitted().isPresent() ? e : refusal.map(StoreStartException::of).orElse(e);
+      if (cause.notAdmitted().isPresent() && isUnused()) {
         // The directory stays usable for the cluster that the operator has meant.
         directory.write(ServerIdentity.empty(identity.incarnation(), Stage.NEW));
         directory.writeKey("");
       }
-      throw e;
+      throw cause;
     }
+  }
+
+  private void refuse(NotAdmitted cause) {
+    refusal = Optional.of(cause);
+    failure.complete(cause.message());
   }
 
   /** A server that joins without a name is named after its address. A member keeps its name. */
@@ -510,6 +521,11 @@ public final class ServerNode implements AutoCloseable {
    */
   public CompletableFuture<String> failure() {
     return failure.copy();
+  }
+
+  /** Returns whether the server has learned that its member was removed. It has then failed. */
+  public boolean isRemoved() {
+    return refusal.filter(NotAdmitted::removed).isPresent();
   }
 
   /** Returns the probe behind the health pages. */

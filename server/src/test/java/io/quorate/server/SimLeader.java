@@ -4,6 +4,7 @@ import io.quorate.health.ClusterHealth;
 import io.quorate.health.PlacementVoters;
 import io.quorate.health.RegionState;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NotAdmitted;
 import io.quorate.model.Peer;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
@@ -49,6 +50,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What PD's leader does for simulated servers, and what they do with its responses. The cluster has
@@ -248,8 +250,14 @@ final class SimLeader {
     ChangeServerResponse response = apply(rule -> started
         ? rule.register(claim(server), /* started= */ true)
         : rule.refresh(claim(server), restoreEpoch()));
-    if (!response.getNotAdmitted().isEmpty()) {
-      cluster.refuse(server, Refusal.in(response.getNotAdmitted()).orElseThrow());
+    Optional<NotAdmitted> refusal = NotAdmitted.in(response);
+    if (refusal.isPresent()) {
+      cluster.refuse(
+          server,
+          Stream.of(Refusal.values())
+              .filter(each -> each.notAdmitted().equals(refusal.get()))
+              .findFirst()
+              .orElseThrow());
     } else if (response.getMember().getRole() == ServerMember.Role.REMOVED) {
       cluster.kill(server);
     } else {

@@ -94,7 +94,8 @@ final class JoinClient {
               .build()));
     } catch (StoreStartException e) {
       throw isRetired(identity)
-          ? new StoreStartException(String.valueOf(e.getMessage()), self.id().value())
+          ? new StoreStartException(
+              String.valueOf(e.getMessage()), self.id().value(), e.notAdmitted())
           : e;
     }
     peers.learn(response.getGivenUpList());
@@ -158,8 +159,11 @@ final class JoinClient {
           throw new StoreStartException(processFailure.join());
         }
         if (FINAL.contains(failure.code())) {
-          throw new StoreStartException("the placement driver at " + config.pd()
-              + " rejected this store: " + failure.getMessage());
+          throw new StoreStartException(
+              "the placement driver at " + config.pd() + " rejected this store: "
+                  + failure.getMessage(),
+              0,
+              failure.notAdmitted());
         }
         if (System.nanoTime() - deadline >= 0) {
           throw new StoreStartException("no placement driver was available within "

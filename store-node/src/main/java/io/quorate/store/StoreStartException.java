@@ -1,7 +1,10 @@
 package io.quorate.store;
 
 import io.quorate.api.Api;
+import io.quorate.model.NotAdmitted;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A store could not start. The message says why and what to do, in one line. The exception has no
@@ -10,14 +13,34 @@ import java.util.OptionalLong;
 @Api
 public final class StoreStartException extends RuntimeException {
   private final long retiredStore;
+  private final transient @Nullable NotAdmitted notAdmitted;
 
   public StoreStartException(String message) {
-    this(message, 0);
+    this(message, 0, Optional.empty());
   }
 
-  StoreStartException(String message, long retiredStore) {
+  StoreStartException(String message, long retiredStore, Optional<NotAdmitted> notAdmitted) {
     super(message, null, false, false);
     this.retiredStore = retiredStore;
+    this.notAdmitted = notAdmitted.orElse(null);
+  }
+
+  /**
+   * Reports the refusal of the store's server.
+   *
+   * @hidden
+   */
+  public static StoreStartException of(NotAdmitted cause) {
+    return new StoreStartException(cause.message(), 0, Optional.of(cause));
+  }
+
+  /**
+   * Returns the refusal of the store's server, if that is the cause.
+   *
+   * @hidden
+   */
+  public Optional<NotAdmitted> notAdmitted() {
+    return Optional.ofNullable(notAdmitted);
   }
 
   /**

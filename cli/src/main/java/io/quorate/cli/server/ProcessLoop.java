@@ -3,7 +3,7 @@ package io.quorate.cli.server;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.health.HealthProbe;
 import io.quorate.health.ProcessHealth;
-import io.quorate.placement.node.member.AdmissionRule;
+import io.quorate.model.NotAdmitted;
 import io.quorate.store.StoreStartException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,17 @@ public final class ProcessLoop {
         ReadyRule.AT_ONCE);
   }
 
+  /** Same, for a process that is no member of etcd's API. */
+  <T extends AutoCloseable> int run(
+      String what,
+      Supplier<T> start,
+      Function<T, String> ready,
+      Function<T, CompletableFuture<String>> failure,
+      Function<T, HealthProbe> health,
+      ReadyRule rule) {
+    return run(what, start, ready, failure, running -> false, health, rule);
+  }
+
   /**
    * Starts the server, prints when it is ready, and waits for SIGTERM, SIGINT or its failure. Then
    * closes it cleanly. After a failure by a full disk, starts it again in this process when there
@@ -62,12 +74,15 @@ public final class ProcessLoop {
    *
    * @param ready returns one line with the addresses of the server
    * @param failure returns a future that completes with the reason when the server cannot continue
+   * @param removed returns whether it has failed because its member was removed. As in etcd, it
+   *     then ends without an error, so that its supervisor does not restart it
    */
   <T extends AutoCloseable> int run(
       String what,
       Supplier<T> start,
       Function<T, String> ready,
       Function<T, CompletableFuture<String>> failure,
+      Predicate<T> removed,
       Function<T, HealthProbe> health,
       ReadyRule rule) {
     AtomicReference<@Nullable T> current = new AtomicReference<>();
@@ -78,7 +93,7 @@ public final class ProcessLoop {
       try {
         running = startOnceThereIsSpace(what, start);
       } catch (StoreStartException e) {
-        if (!isRemoval(String.valueOf(e.getMessage()))) {
+        if (e.notAdmitted().filter(NotAdmitted::removed).isEmpty()) {
           throw e;
         }
         print(what + " cannot start: " + e.getMessage());
@@ -95,17 +110,10 @@ public final class ProcessLoop {
       String reason = failed.join();
       print(what + " cannot continue: " + reason);
       if (!FullDisk.isCause(reason)) {
-        return isRemoval(reason) ? ExitCode.OK : ExitCode.NOT_STARTED;
+        return removed.test(running) ? ExitCode.OK : ExitCode.NOT_STARTED;
       }
       close(what, current.getAndSet(null));
     }
-  }
-
-  /**
-   * As in etcd, a removed member ends without an error, so that its supervisor does not restart it.
-   */
-  private static boolean isRemoval(String reason) {
-    return reason.contains(AdmissionRule.Refusal.REMOVED.message());
   }
 
   /** Returns false if the server has ended before it was ready. */

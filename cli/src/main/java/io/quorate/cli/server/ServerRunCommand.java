@@ -101,6 +101,7 @@ public final class ServerRunCommand implements Callable<Integer> {
                     registry -> start(config, registry), ServerNode::failure, ServerNode::health),
             running -> running.node().summary() + running.metricsText(),
             running -> running.node().failure(),
+            running -> running.node().isRemoved(),
             running -> running.node().health(),
             ReadyRule.of(
                 // A probe that follows the report of a single server must succeed.

@@ -8,6 +8,7 @@ import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.StatusRule;
 import io.quorate.client.transport.Unary;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.NotAdmitted;
 import io.quorate.proto.PlacementError;
 import java.util.Optional;
 import java.util.Set;
@@ -194,7 +195,10 @@ final class LeaderCall<Q, A> {
         again(leader + " is not the leader: " + error.getMessage());
       }
       case NOT_BOOTSTRAPPED, BUSY, UNAVAILABLE -> again(leader + ": " + error.getMessage());
-      default -> fail(new PlacementException(error.getCode(), error.getMessage()));
+      default ->
+        fail(NotAdmitted.in(error)
+            .map(PlacementException::new)
+            .orElseGet(() -> new PlacementException(error.getCode(), error.getMessage())));
     }
   }
 

@@ -2,8 +2,11 @@ package io.quorate.client.placement;
 
 import io.quorate.api.Api;
 import io.quorate.auth.AuthError;
+import io.quorate.model.NotAdmitted;
 import io.quorate.proto.PlacementError;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * PD refused an administrative request or did not respond in time. The message says what the caller
@@ -18,14 +21,43 @@ public final class PlacementException extends RuntimeException {
 
   private final boolean outcomeUnknown;
 
+  private final transient @Nullable NotAdmitted notAdmitted;
+
   public PlacementException(PlacementError.Code code, String message) {
     this(code, message, /* outcomeUnknown= */ false);
   }
 
   PlacementException(PlacementError.Code code, String message, boolean outcomeUnknown) {
+    this(code, message, outcomeUnknown, null);
+  }
+
+  /**
+   * Reports the refusal of a server.
+   *
+   * @hidden
+   */
+  public PlacementException(NotAdmitted cause) {
+    this(PlacementError.Code.INVALID, cause.message(), /* outcomeUnknown= */ false, cause);
+  }
+
+  private PlacementException(
+      PlacementError.Code code,
+      String message,
+      boolean outcomeUnknown,
+      @Nullable NotAdmitted notAdmitted) {
     super(message, null, false, false);
     this.code = code;
     this.outcomeUnknown = outcomeUnknown;
+    this.notAdmitted = notAdmitted;
+  }
+
+  /**
+   * Returns the refusal of a server, if that is the cause.
+   *
+   * @hidden
+   */
+  public Optional<NotAdmitted> notAdmitted() {
+    return Optional.ofNullable(notAdmitted);
   }
 
   /**

@@ -242,7 +242,9 @@ final class PeerStream {
     public void onError(Throwable failure) {
       Status status = Status.fromThrowable(failure);
       String message = status.getDescription();
-      end(message == null ? status.getCode().name() : status.getCode() + ": " + message);
+      end(
+          message == null ? status.getCode().name() : status.getCode() + ": " + message,
+          /* refused= */ status.getCode() == Status.Code.UNAUTHENTICATED);
     }
 
     @Override
@@ -265,6 +267,11 @@ final class PeerStream {
     }
 
     void end(String reason) {
+      end(reason, /* refused= */ false);
+    }
+
+    /** @param refused whether the other side has refused the cluster key */
+    private void end(String reason, boolean refused) {
       boolean stopping;
       lock.lock();
       try {
@@ -284,7 +291,6 @@ final class PeerStream {
       }
       channel.shutdownNow();
       // Warn once if the reconnection fails, too, and once if the cluster key is refused.
-      boolean refused = reason.startsWith(Status.Code.UNAUTHENTICATED.name());
       boolean warns = !open && (wasOpen || (refused && !wasRefused));
       wasOpen = open;
       wasRefused = refused;

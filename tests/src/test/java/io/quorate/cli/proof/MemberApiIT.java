@@ -167,6 +167,7 @@ class MemberApiIT {
           .succeedsWithin(TIMEOUT)
           .asString()
           .contains("permanently removed");
+      assertThat(server(machine).isRemoved()).isTrue();
     }
     stop(machine);
     write(1);

@@ -2,6 +2,7 @@ package io.quorate.placement.node.member;
 
 import io.quorate.api.Internal;
 import io.quorate.failure.Advice;
+import io.quorate.model.NotAdmitted;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.ServerMember;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record AdmissionRule(List<ServerMember> records) {
-  /** Why a server is refused. */
+  /** Why a server is refused. Servers of release 0.8 and older recognize these by their texts. */
   public enum Refusal {
     REMOVED(
         "the member has been permanently removed from the cluster. To add the machine again, run 'etcdctl member add'. "
@@ -72,9 +73,8 @@ public record AdmissionRule(List<ServerMember> records) {
       return message;
     }
 
-    /** Returns the refusal that is the cause of a failure with this message. */
-    public static Optional<Refusal> in(String failure) {
-      return Stream.of(values()).filter(each -> failure.contains(each.message)).findFirst();
+    public NotAdmitted notAdmitted() {
+      return new NotAdmitted(this == REMOVED, message);
     }
   }
 

@@ -194,8 +194,7 @@ public record ServerChangeRule(ListStoresResponse cluster) {
   }
 
   private Decision notAdmitted(AdmissionRule.Refusal cause) {
-    return new Decision(
-        ChangeServerResponse.newBuilder().setNotAdmitted(cause.message()).build(), recorded());
+    return new Decision(cause.notAdmitted().toResponse(), recorded());
   }
 
   private Decision registerNewStore(ServerMember claim) {

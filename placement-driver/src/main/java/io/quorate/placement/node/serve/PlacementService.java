@@ -219,7 +219,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
         ? Optional.of(group.notLeader())
         : AdmissionRule.refusalOfEpoch(health.restoreEpoch(), claim)
             .or(() -> AdmissionRule.refusal(cluster.get(), claim))
-            .map(cause -> PlacementErrors.of(PlacementError.Code.INVALID, cause.message()));
+            .map(cause -> cause.notAdmitted().toError());
   }
 
   @Override
