@@ -34,7 +34,18 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <excludes>
+              <!-- No program can implement a sealed interface, so a new abstract method breaks none. -->
+              <exclude>io.quorate.region.command.RegionEntry#kind()</exclude>
+              <exclude>io.quorate.region.wire.Parsed#kind()</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>

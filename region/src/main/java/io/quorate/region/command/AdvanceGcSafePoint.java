@@ -26,4 +26,9 @@ public record AdvanceGcSafePoint(long revision) implements RegionEntry {
   public static long reach(long target, long lastRevision) {
     return lastRevision == 0 ? 0 : Math.min(target, lastRevision + 1);
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.ADVANCE_GC_SAFE_POINT;
+  }
 }

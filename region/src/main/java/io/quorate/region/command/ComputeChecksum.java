@@ -16,4 +16,9 @@ public record ComputeChecksum(long revision, boolean full) implements RegionEntr
   public ComputeChecksum(long revision) {
     this(revision, /* full= */ false);
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.COMPUTE_CHECKSUM;
+  }
 }

@@ -31,4 +31,9 @@ public record ForgetRollbacks(long start) implements RegionEntry {
     }
     return changes;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.FORGET_ROLLBACKS;
+  }
 }

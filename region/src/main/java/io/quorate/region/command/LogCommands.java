@@ -64,4 +64,9 @@ public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand
     }
     return new LogCommands(RULES, epoch, commands);
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.COMMANDS;
+  }
 }

@@ -12,6 +12,11 @@ import io.quorate.model.RegionId;
  * abort. Pure and deterministic.
  */
 public sealed interface MergeStep extends RegionEntry {
+  @Override
+  default Kind kind() {
+    return Kind.MERGE_STEP;
+  }
+
   /**
    * Evaluates the step for a region.
    *

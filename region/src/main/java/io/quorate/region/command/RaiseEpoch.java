@@ -23,4 +23,9 @@ public record RaiseEpoch(RegionEpoch least) implements RegionEntry {
         ? region
         : new RegionDescriptor(region.id(), region.range(), next, region.peers());
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.RAISE_EPOCH;
+  }
 }

@@ -32,8 +32,6 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
       of(RefusalCode.VALUE_PROVIDED, "etcdserver: value is provided");
   public static final Refusal LEASE_PROVIDED =
       of(RefusalCode.LEASE_PROVIDED, "etcdserver: lease is provided");
-  public static final Refusal UNKNOWN_KIND =
-      of(RefusalCode.INVALID_ARGUMENT, "quorate: this store cannot serve this kind of request");
   public static final Refusal DUPLICATE_KEY =
       of(RefusalCode.DUPLICATE_KEY, "etcdserver: duplicate key given in txn request");
   public static final Refusal TOO_MANY_OPERATIONS =

@@ -9,4 +9,18 @@ public sealed interface RegionEntry
         AdvanceGcSafePoint,
         ForgetRollbacks,
         MergeStep,
-        RaiseEpoch {}
+        RaiseEpoch {
+  /** One for each permitted type. A switch over them has no default, so a new type needs a case. */
+  enum Kind {
+    COMMANDS,
+    SPLIT,
+    COMPUTE_CHECKSUM,
+    VERIFY_CHECKSUM,
+    ADVANCE_GC_SAFE_POINT,
+    FORGET_ROLLBACKS,
+    MERGE_STEP,
+    RAISE_EPOCH
+  }
+
+  Kind kind();
+}

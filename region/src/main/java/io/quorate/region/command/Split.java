@@ -108,4 +108,9 @@ public record Split(RegionEpoch expected, List<NewRegion> newRegions, boolean st
   private static Outcome refused(String reason) {
     return new Outcome.Refused(Refusal.invalid("quorate: " + reason));
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.SPLIT;
+  }
 }

@@ -8,4 +8,9 @@ package io.quorate.region.command;
  * @param sum checksum of the versions, in order
  * @param count number of versions
  */
-public record VerifyChecksum(long index, long sum, long count) implements RegionEntry {}
+public record VerifyChecksum(long index, long sum, long count) implements RegionEntry {
+  @Override
+  public Kind kind() {
+    return Kind.VERIFY_CHECKSUM;
+  }
+}

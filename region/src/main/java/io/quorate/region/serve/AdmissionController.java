@@ -162,35 +162,42 @@ final class AdmissionController {
   private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
     Request message = request.message();
     Parsed parsed = Requests.parse(message, limits);
-    if (parsed instanceof Parsed.Refused refused) {
-      Call.reject(request, sink, refused.refusal());
-    } else if (parsed instanceof Parsed.Get get) {
-      Call call = Call.of(request, sink, deadline, Footprint.of(get.key()));
-      if (admitted(call, true)) {
-        paths.reads().addGet(call);
+    switch (parsed.kind()) {
+      case REFUSED -> Call.reject(request, sink, ((Parsed.Refused) parsed).refusal());
+      case GET -> {
+        Call call = Call.of(request, sink, deadline, Footprint.of(((Parsed.Get) parsed).key()));
+        if (admitted(call, true)) {
+          paths.reads().addGet(call);
+        }
       }
-    } else if (parsed instanceof Parsed.Range range) {
-      admitRange(Call.of(request, sink, deadline, range.query()), range.serializable());
-    } else if (parsed instanceof Parsed.Leases leases) {
-      Footprint footprint = message.hasKeyTimeToLive()
-          ? leases.footprint()
-          : leases.footprint().ofLeasesIn(context.descriptor().range());
-      Call call = Call.of(request, sink, deadline, footprint);
-      if (admitted(call, true)) {
-        paths.reads().addGet(call);
+      case RANGE -> {
+        Parsed.Range range = (Parsed.Range) parsed;
+        admitRange(Call.of(request, sink, deadline, range.query()), range.serializable());
       }
-    } else if (parsed instanceof Parsed.Txns txns) {
-      Call call = Call.of(request, sink, deadline, txns.footprint());
-      if (!waitsForRevision(call, txns.claims(), () -> admitTxnQuery(call))) {
-        admitTxnQuery(call);
+      case LEASES -> {
+        Parsed.Leases leases = (Parsed.Leases) parsed;
+        Footprint footprint = message.hasKeyTimeToLive()
+            ? leases.footprint()
+            : leases.footprint().ofLeasesIn(context.descriptor().range());
+        Call call = Call.of(request, sink, deadline, footprint);
+        if (admitted(call, true)) {
+          paths.reads().addGet(call);
+        }
       }
-    } else if (parsed instanceof Parsed.Write write) {
-      Command command = paths.leases().withinBounds(write.command());
-      Call call = Call.of(request, sink, deadline, command, context.descriptor().range());
-      paths.leases().followRevocation(call);
-      admitWrite(call, command, 0);
-    } else {
-      Call.reject(request, sink, Refusal.UNKNOWN_KIND);
+      case TXNS -> {
+        Parsed.Txns txns = (Parsed.Txns) parsed;
+        Call call = Call.of(request, sink, deadline, txns.footprint());
+        if (!waitsForRevision(call, txns.claims(), () -> admitTxnQuery(call))) {
+          admitTxnQuery(call);
+        }
+      }
+      case WRITE -> {
+        Command command = paths.leases().withinBounds(((Parsed.Write) parsed).command());
+        Call call =
+            Call.of(request, sink, deadline, command, context.descriptor().range());
+        paths.leases().followRevocation(call);
+        admitWrite(call, command, 0);
+      }
     }
   }
 

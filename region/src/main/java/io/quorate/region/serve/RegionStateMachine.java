@@ -261,28 +261,31 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
    */
   private List<Outcome> control(LogEntry entry) {
     RegionEntry read = ControlCodec.decode(entry.data().unsafeArray());
-    if (read instanceof Split split) {
-      return List.of(split(entry, split));
-    }
-    if (read instanceof MergeStep step) {
-      return List.of(merge(entry, step));
-    }
-    if (read instanceof ComputeChecksum compute) {
-      consistencyChecker.compute(entry.index(), compute);
-    } else if (read instanceof AdvanceGcSafePoint gcSafePoint) {
-      store.changes().advanceGcSafePoint(entry.index(), entry.term(), gcSafePoint);
-    } else if (read instanceof ForgetRollbacks forget) {
-      store.changes().forgetRollbacks(entry.index(), entry.term(), forget);
-    } else if (read instanceof VerifyChecksum verify) {
-      consistencyChecker.verify(verify);
-    } else if (read instanceof RaiseEpoch raise) {
-      raiseEpoch(entry, raise);
-    } else {
-      // A replica that skipped the entry would differ from those that know it.
-      throw new IllegalStateException(
-          "no rule applies the control entry " + read.getClass().getSimpleName());
-    }
-    return List.of();
+    return switch (read.kind()) {
+      case SPLIT -> List.of(split(entry, (Split) read));
+      case MERGE_STEP -> List.of(merge(entry, (MergeStep) read));
+      case COMPUTE_CHECKSUM -> {
+        consistencyChecker.compute(entry.index(), (ComputeChecksum) read);
+        yield List.of();
+      }
+      case VERIFY_CHECKSUM -> {
+        consistencyChecker.verify((VerifyChecksum) read);
+        yield List.of();
+      }
+      case ADVANCE_GC_SAFE_POINT -> {
+        store.changes().advanceGcSafePoint(entry.index(), entry.term(), (AdvanceGcSafePoint) read);
+        yield List.of();
+      }
+      case FORGET_ROLLBACKS -> {
+        store.changes().forgetRollbacks(entry.index(), entry.term(), (ForgetRollbacks) read);
+        yield List.of();
+      }
+      case RAISE_EPOCH -> {
+        raiseEpoch(entry, (RaiseEpoch) read);
+        yield List.of();
+      }
+      case COMMANDS -> throw new IllegalStateException("commands are no control entry");
+    };
   }
 
   private void raiseEpoch(LogEntry entry, RaiseEpoch raise) {
