@@ -361,7 +361,7 @@ public final class StoreNode implements AutoCloseable {
         space,
         recovery,
         new CommitLatency(metrics)
-            .andThen(new SaturationReport(metrics, processors))
+            .andThen(new SaturationReport(engine.raft()::appendDelayNanos, processors))
             .andThen(new SplitLimitsReport(config.split().limits()))
             .andThen(
                 new LeadershipFailureReport(engine.raft()::leadershipFailures, System::nanoTime))

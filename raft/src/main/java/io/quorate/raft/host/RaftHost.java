@@ -483,6 +483,15 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
+   * Returns the total time by which writes of log entries have taken longer than expected.
+   *
+   * @hidden
+   */
+  public long appendDelayNanos() {
+    return parts.loops().append().delayNanos();
+  }
+
+  /**
    * Describes in one line that the disk is stalled; empty if it is not. During a stall the replicas
    * of this host neither lead, vote nor acknowledge entries, so that the others elect new leaders.
    */

@@ -1,7 +1,5 @@
 package io.quorate.store.placement;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.admission.ProcessorQuota;
 import io.quorate.proto.StoreStats;
 import java.nio.file.Path;
@@ -9,19 +7,19 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Reports how much of the time this store's work waits for its disk and for a processor. PD spreads
  * the load of a saturated store, whatever rate it achieves. Confined to the heartbeat thread.
  */
 public final class SaturationReport implements Consumer<StoreStats.Builder> {
-  private static final String APPEND_DELAY = "quorate.raft.append.delay";
   private static final double MIN_SECONDS = 1;
 
   /** Use of the processors from which work begins to wait. At full use it always waits. */
   private static final double WAITS_FROM = 0.8;
 
-  private final MeterRegistry metrics;
+  private final LongSupplier diskDelayNanos;
   private final IdleProcessors processors;
   private final ProcessorQuota quota;
   private final WaitShare disk = new WaitShare();
@@ -29,19 +27,20 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
 
   private final WaitShare processorUse = new WaitShare();
   private long measuredNanos = System.nanoTime();
-  private double delaySeconds;
+  private long delayNanos;
   private int limit;
   private Duration cpuTime = cpuTime();
   private Map<Path, ProcessorQuota.Throttling> throttling;
 
-  public SaturationReport(MeterRegistry metrics, IdleProcessors processors) {
-    this(metrics, processors, new ProcessorQuota(Path.of("/")));
+  /** @param diskDelayNanos returns the total time that writes have waited for the disk */
+  public SaturationReport(LongSupplier diskDelayNanos, IdleProcessors processors) {
+    this(diskDelayNanos, processors, new ProcessorQuota(Path.of("/")));
   }
 
-  SaturationReport(MeterRegistry metrics, IdleProcessors processors, ProcessorQuota quota) {
+  SaturationReport(LongSupplier diskDelayNanos, IdleProcessors processors, ProcessorQuota quota) {
     this.quota = quota;
     this.throttling = quota.throttlingByGroup();
-    this.metrics = metrics;
+    this.diskDelayNanos = diskDelayNanos;
     this.processors = processors;
   }
 
@@ -79,12 +78,9 @@ public final class SaturationReport implements Consumer<StoreStats.Builder> {
   }
 
   private void measureDisk(double seconds) {
-    FunctionCounter delay = metrics.find(APPEND_DELAY).functionCounter();
-    if (delay != null) {
-      double total = delay.count();
-      disk.add(total - delaySeconds, seconds);
-      delaySeconds = total;
-    }
+    long total = diskDelayNanos.getAsLong();
+    disk.add((total - delayNanos) / 1e9, seconds);
+    delayNanos = total;
   }
 
   /**

@@ -2,7 +2,6 @@ package io.quorate.store.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.admission.ProcessorQuota;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,8 +79,8 @@ class SaturationTest {
 
   @Test
   void neighboursLowerTheAvailableProcessors() {
-    SaturationReport report = new SaturationReport(
-        new SimpleMeterRegistry(), new IdleProcessors(), new ProcessorQuota(root));
+    SaturationReport report =
+        new SaturationReport(() -> 0, new IdleProcessors(), new ProcessorQuota(root));
     report.measureProcessor(2, OptionalDouble.of(0.3), Duration.ofMillis(200));
     assertThat(report.processorUse()).as("0.1 processors, with 0.3 idle").isEqualTo(251);
   }
@@ -119,7 +118,7 @@ class SaturationTest {
     write("proc/self/cgroup", "0::/\n");
     write("sys/fs/cgroup/cpu.max", "1000 20000\n");
     write("sys/fs/cgroup/cpu.stat", "nr_throttled 0\n");
-    return new SaturationReport(new SimpleMeterRegistry(), processors, new ProcessorQuota(root));
+    return new SaturationReport(() -> 0, processors, new ProcessorQuota(root));
   }
 
   /** Lets a hundred periods pass on an idle machine. */
