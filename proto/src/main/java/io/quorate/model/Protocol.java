@@ -15,8 +15,8 @@ public final class Protocol {
   public static final int VERSION = 1;
 
   /**
-   * Initial feature level of a new cluster. Commands of a higher level are not proposed before the
-   * cluster has reached it.
+   * Lowest feature level, which every release supports. A cluster has it until PD raises the level,
+   * and commands of a higher level are not proposed before that.
    */
   public static final int FEATURE_LEVEL = 1;
 
