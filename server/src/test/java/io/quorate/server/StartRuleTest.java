@@ -168,4 +168,12 @@ class StartRuleTest {
     assertThatThrownBy(() -> ServerIdentity.decode(golden.replace("b:1", "b:2")))
         .hasMessageContaining("corrupt");
   }
+
+  @Test
+  void storedIdentityOfAnInvitedServerStaysReadable() throws Exception {
+    ServerIdentity invited = founder.withPlacement(Placement.INVITED, 1_234_567);
+    String golden = Files.readString(Path.of("src/test/resources/golden/server-identity-15"));
+    assertThat(invited.encode()).isEqualTo(golden);
+    assertThat(ServerIdentity.decode(golden)).isEqualTo(invited);
+  }
 }

@@ -22,6 +22,7 @@ import io.quorate.proto.AuthUser;
 import io.quorate.proto.ChangeNamespaceRequest;
 import io.quorate.proto.ClusterEpoch;
 import io.quorate.proto.NamespaceSettings;
+import io.quorate.proto.PlacementPlan;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerTable;
 import io.quorate.testing.GoldenSample;
@@ -42,6 +43,14 @@ final class PlacementSamples {
           .setStoreId(3)
           .setPlacementId(4)
           .setRole(ServerMember.Role.LEARNER))
+      .build();
+
+  private static final ServerTable PLANNED = SERVERS.toBuilder()
+      .setPlacement(PlacementPlan.newBuilder()
+          .setSize(5)
+          .setSizeChosen(true)
+          .setInvitedStore(6)
+          .setInvitation(7))
       .build();
 
   private static final KeyRange RANGE = KeyRange.of(utf8("a"), utf8("m"));
@@ -128,6 +137,7 @@ final class PlacementSamples {
     add("space-alarm", new SetSpaceAlarm(1, true, 2));
     add("open-namespace", new OpenNamespace(1, 2));
     add("update-servers", new UpdateServers(SERVERS));
+    add("update-servers-with-plan", new UpdateServers(PLANNED));
     add("begin-epoch", new BeginEpoch(1, 2, 3, 4));
     add(
         "restore-cluster-with-epoch",
@@ -159,6 +169,11 @@ final class PlacementSamples {
     samples.add(GoldenSample.of(
         "snapshot-with-servers",
         ClusterImage.EMPTY.withServers(SERVERS),
+        PlacementCodec::encodeImage,
+        PlacementCodec::decodeImage));
+    samples.add(GoldenSample.of(
+        "snapshot-with-plan",
+        ClusterImage.EMPTY.withServers(PLANNED),
         PlacementCodec::encodeImage,
         PlacementCodec::decodeImage));
     ClusterImage begun = ClusterImage.EMPTY.with(new BeginEpoch(1, 2, 3, 4)).image();
