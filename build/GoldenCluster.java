@@ -5,9 +5,13 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.ClusterCounters;
+import io.quorate.proto.InboundCopy;
 import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.store.placement.MessageFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +34,7 @@ final class GoldenCluster {
       shop.leases().grant(4_000, 71).join();
       shop.blocking().put(utf8("a"), utf8("blob".repeat(5_000)), PutOptions.DEFAULT.withLease(71));
     }
+    closeByARestore(client, directory);
     List<Long> revisions = new ArrayList<>();
     kv.put(utf8("a"), utf8("compacted"));
     long compacted = kv.put(utf8("a"), utf8("first")).revision();
@@ -69,6 +74,19 @@ final class GoldenCluster {
     }
     Files.write(directory.resolve("history.txt"), lines);
     Runtime.getRuntime().halt(0);
+  }
+
+  /** Leaves a namespace as an interrupted restore does, and waits until the store has recorded that. */
+  private static void closeByARestore(QuorateClient client, Path directory) throws Exception {
+    client.namespaces().create("closed").join();
+    try (QuorateClient closed = client.namespace("closed")) {
+      InboundCopy.Builder copy = InboundCopy.newBuilder().setPhase(InboundCopy.Phase.COPYING).setSource("the golden source");
+      CopyRun.begin(closed, InboundCopy.getDefaultInstance(), copy, System.err::println);
+    }
+    MessageFile<ClusterCounters> counters = new MessageFile<>("counters", ClusterCounters.parser());
+    while (counters.read(directory.resolve("store-1")).filter(stored -> stored.getCopies().getClosedCount() == 1).isEmpty()) {
+      Thread.sleep(10);
+    }
   }
 
   /** A store begins with the formats of its level some time after its start. Its counters are the last to be written. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens what {@code build/golden-features} made a release write: times to live, counters, appends,
- * imports and a user, in a data directory, a backup and a snapshot.
+ * imports and a user, in a data directory, a backup, a snapshot and, from 0.8 on, an archive.
  */
 class ReleasedFeaturesIT {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -31,7 +31,7 @@ class ReleasedFeaturesIT {
   Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"741beee4", "9bba3394", "f89d241d", "5fa4d630", "5d0bccd3"})
+  @ValueSource(strings = {"741beee4", "9bba3394", "f89d241d", "5fa4d630", "5d0bccd3", "152c0811"})
   void theDirectoryOfAKilledClusterOpensAndItsKeysExpire(String commit) throws IOException {
     Path release = ReleasedFiles.ROOT.resolve(commit);
     ReleasedFiles.unpack(release.resolve("cluster.zip"), directory);
@@ -57,7 +57,10 @@ class ReleasedFeaturesIT {
         "5fa4d630/backup",
         "5fa4d630/snapshot",
         "5d0bccd3/backup",
-        "5d0bccd3/snapshot"
+        "5d0bccd3/snapshot",
+        "152c0811/backup",
+        "152c0811/snapshot",
+        "152c0811/archive"
       })
   void aCopyIsRestoredWhole(String name) throws IOException {
     Path copy = ReleasedFiles.ROOT.resolve(name);

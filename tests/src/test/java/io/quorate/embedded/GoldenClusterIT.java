@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.BlockingClient;
@@ -10,6 +11,10 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.proto.ClusterCounters;
+import io.quorate.proto.InboundCopy;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.store.placement.MessageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +54,14 @@ class GoldenClusterIT {
         .distinct()
         .toList();
     assertThat(revisions).hasSize(7);
+    if (level >= Protocol.LASTING_COPIES) {
+      ClusterCounters counters = new MessageFile<>("counters", ClusterCounters.parser())
+          .read(directory.resolve("store-1"))
+          .orElseThrow();
+      assertThat(counters.getCopies().getClosedMap().values())
+          .extracting(InboundCopy::getSource)
+          .containsExactly("the golden source");
+    }
 
     try (EmbeddedCluster cluster =
         EmbeddedCluster.builder().stores(1).dataDir(directory).start()) {
@@ -78,6 +91,11 @@ class GoldenClusterIT {
           .containsExactly("a=third", "b=both", "z=regions");
       if (level >= Protocol.NAMESPACES) {
         assertNamespaceIsWhole(client.namespace("shop"));
+      }
+      if (level >= Protocol.LASTING_COPIES) {
+        assertThat(client.placement().stores().join().getClosedNamespacesList())
+            .extracting(NamespaceInfo::getName, closed -> closed.getCopy().getSource())
+            .containsExactly(tuple("closed", "the golden source"));
       }
     }
   }
