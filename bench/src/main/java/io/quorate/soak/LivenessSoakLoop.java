@@ -50,7 +50,7 @@ public final class LivenessSoakLoop {
   private List<Op> before;
 
   /**
-   * Reads the current content of the cluster, and waits until its regions survive a failure.
+   * Reads the current content of the cluster, and checks that its regions survive a failure.
    *
    * @param firstValue greater than all values of earlier runs
    */
@@ -67,10 +67,15 @@ public final class LivenessSoakLoop {
     this.nextValue = new AtomicLong(firstValue);
     this.before = readAll();
     try (QuorateClient client = QuorateClient.connect(processes.pdAddresses())) {
-      // The first regions are created without regard to zones.
-      if (!Waits.untilConfirmed(() -> isSpread(client), pace.recoveryMax().multipliedBy(3))) {
+      // Servers create their first regions as soon as enough of them run, in whichever zones.
+      boolean serversJoin = processes.stores().containsAll(processes.pds())
+          && processes.stores().size() > processes.pds().size();
+      boolean spread = serversJoin
+          ? Waits.untilConfirmed(() -> isSpread(client), pace.recoveryMax().multipliedBy(3))
+          : isSpread(client);
+      if (!spread) {
         throw new IllegalStateException(
-            "PD has not spread the replicas so that they survive a failure: raise --recovery");
+            "the replicas are not spread so that every region survives a failure");
       }
     }
   }
