@@ -86,7 +86,11 @@ final class ImagedHistory {
       }
       takeImages(servers.running());
       for (int i = 0; i < changes; i++) {
-        change(client);
+        if (i == 0 && serverCount > PLACEMENT_MAX) {
+          move(client);
+        } else {
+          change(client);
+        }
         write(client);
         takeImages(servers.running());
       }
@@ -158,16 +162,33 @@ final class ImagedHistory {
     attempt("region split " + key() + " " + key() + "s");
   }
 
+  /** Repeats the command until a replica has moved, so that no such history lacks a move. */
+  private void move(QuorateClient client) {
+    ImagedServers.eventually().alias("a replica moves").until(() -> {
+      List<RegionDescriptor> regions = regions(client);
+      RegionDescriptor region = regions.get(random.nextInt(regions.size()));
+      return !withoutReplica(region).isEmpty() && attemptMove(region);
+    });
+  }
+
+  private Set<Integer> withoutReplica(RegionDescriptor region) {
+    Set<Integer> free = servers.running();
+    free.removeIf(server -> region.peerOn(new StoreId(server)).isPresent());
+    return free;
+  }
+
+  private boolean attemptMove(RegionDescriptor region) {
+    return attempt("region move-peer " + region.id().value() + " "
+        + region.peers().get(random.nextInt(region.peers().size())).store().value() + " "
+        + withoutReplica(region).iterator().next());
+  }
+
   private void change(QuorateClient client) {
     List<RegionDescriptor> regions = regions(client);
     int index = random.nextInt(regions.size());
     RegionDescriptor region = regions.get(index);
-    Set<Integer> free = servers.running();
-    free.removeIf(server -> region.peerOn(new StoreId(server)).isPresent());
-    if (!free.isEmpty() && random.nextBoolean()) {
-      attempt("region move-peer " + region.id().value() + " "
-          + region.peers().get(random.nextInt(region.peers().size())).store().value() + " "
-          + free.iterator().next());
+    if (!withoutReplica(region).isEmpty() && random.nextBoolean()) {
+      attemptMove(region);
     } else if (index > 0 && random.nextBoolean()) {
       attempt("region merge " + region.id().value());
     } else {
@@ -175,10 +196,11 @@ final class ImagedHistory {
     }
   }
 
-  /** PD may refuse a change while it balances the same region. */
-  private void attempt(String line) {
-    steps.add(
-        line + " -> " + servers.quorate(line + " --wait --wait-timeout 30s").exitCode());
+  /** Returns whether the change is done. PD may refuse it while it balances the same region. */
+  private boolean attempt(String line) {
+    int exitCode = servers.quorate(line + " --wait --wait-timeout 30s").exitCode();
+    steps.add(line + " -> " + exitCode);
+    return exitCode == 0;
   }
 
   private static List<RegionDescriptor> regions(QuorateClient client) {

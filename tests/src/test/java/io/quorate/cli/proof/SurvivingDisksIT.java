@@ -45,7 +45,7 @@ class SurvivingDisksIT {
   @TempDir
   Path directory;
 
-  @Seeds(1)
+  @Seeds(2)
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theManualGetsTheDataBack(long seed) {
     Random random = new Random(new SplittableRandom(seed).nextLong());
