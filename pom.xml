@@ -97,14 +97,10 @@
     <flatten.mode>ossrh</flatten.mode>
     <flatten.dependencies>direct</flatten.dependencies>
     <deploy.skip>true</deploy.skip>
-    <!-- "none" in modules of which f29f8852 kept only a part of fedf471's API: the comparison with f29f8852 covers that part. -->
+    <!-- "none" in a module that has no baseline of the release. -->
+    <api.152c0811.phase>verify</api.152c0811.phase>
     <api.5d0bccd3.phase>verify</api.5d0bccd3.phase>
-    <api.5fa4d630.phase>verify</api.5fa4d630.phase>
-    <api.f89d241d.phase>verify</api.f89d241d.phase>
-    <api.9bba3394.phase>verify</api.9bba3394.phase>
-    <api.741beee4.phase>verify</api.741beee4.phase>
     <api.f29f8852.phase>verify</api.f29f8852.phase>
-    <api.fedf471.phase>verify</api.fedf471.phase>
   </properties>
 
   <repositories>
@@ -384,6 +380,15 @@
           </configuration>
           <executions>
             <execution>
+              <!-- These three baselines have every type and member of the baselines of the other releases. -->
+              <id>152c0811</id><phase>${api.152c0811.phase}</phase><goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>152c0811</version></dependency>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
               <id>5d0bccd3</id><phase>${api.5d0bccd3.phase}</phase><goals><goal>cmp</goal></goals>
               <configuration>
                 <oldVersion>
@@ -392,60 +397,12 @@
               </configuration>
             </execution>
             <execution>
-              <id>5fa4d630</id><phase>${api.5fa4d630.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>5fa4d630</version></dependency>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>f89d241d</id><phase>${api.f89d241d.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>f89d241d</version></dependency>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>9bba3394</id><phase>${api.9bba3394.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>9bba3394</version></dependency>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- From here on only the types marked @Api. The earlier releases had no marks, so their baselines hold all public types. -->
-              <id>741beee4</id><phase>${api.741beee4.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>741beee4</version></dependency>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
+              <!-- This release had no marks, so its baseline holds all public types. The later ones hold those marked @Api. -->
               <id>f29f8852</id><phase>${api.f29f8852.phase}</phase><goals><goal>cmp</goal></goals>
               <configuration>
                 <oldVersion>
                   <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>f29f8852</version></dependency>
                 </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>fedf471</id><phase>${api.fedf471.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>fedf471</version></dependency>
-                </oldVersion>
-                <parameter>
-                  <excludes combine.children="append">
-                    <!-- Only the type argument of their result has a new name; stores use them, programs do not. -->
-                    <exclude>io.quorate.client.placement.AuthView#fresh()</exclude>
-                    <exclude>io.quorate.client.placement.AuthView#valid()</exclude>
-                    <exclude>io.quorate.client.transport.TransportConfig#own()</exclude>
-                  </excludes>
-                </parameter>
               </configuration>
             </execution>
           </executions>

@@ -13,7 +13,6 @@
 
   <properties>
     <api.f29f8852.phase>none</api.f29f8852.phase>
-    <api.fedf471.phase>none</api.fedf471.phase>
   </properties>
 
   <dependencies>

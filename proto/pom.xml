@@ -12,7 +12,6 @@
   <description>The contract: wire messages and the value records that every part shares.</description>
 
   <properties>
-    <api.fedf471.phase>none</api.fedf471.phase>
     <!-- Generated classes would take minutes and thousands of pages. -->
   </properties>
 

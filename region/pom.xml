@@ -12,12 +12,8 @@
   <description>One region: commands and their rules, MVCC, the shared RocksDB, the state machine.</description>
 
   <properties>
+    <api.152c0811.phase>none</api.152c0811.phase>
     <api.5d0bccd3.phase>none</api.5d0bccd3.phase>
-    <api.5fa4d630.phase>none</api.5fa4d630.phase>
-    <api.f89d241d.phase>none</api.f89d241d.phase>
-    <api.9bba3394.phase>none</api.9bba3394.phase>
-    <api.741beee4.phase>none</api.741beee4.phase>
-    <api.fedf471.phase>none</api.fedf471.phase>
   </properties>
 
   <dependencies>

@@ -11,6 +11,11 @@
   <name>Quorate runtime</name>
   <description>What a process runs on: periodic work, admission, memory budgets and durable files. It knows no message.</description>
 
+  <properties>
+    <api.5d0bccd3.phase>none</api.5d0bccd3.phase>
+    <api.f29f8852.phase>none</api.f29f8852.phase>
+  </properties>
+
   <dependencies>
     <!-- Declared here, too: the published POM leaves out what is inherited. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
@@ -18,4 +23,10 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-params</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

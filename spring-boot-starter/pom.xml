@@ -12,7 +12,6 @@
   <description>A client for Spring Boot 3.5 and 4 applications, with health, metrics, locks and leader election.</description>
 
   <properties>
-    <api.fedf471.phase>none</api.fedf471.phase>
     <spring-boot.version>4.0.10</spring-boot.version>
     <spring-boot-3.version>3.5.7</spring-boot-3.version>
     <spring.version>7.0.11</spring.version>

@@ -11,10 +11,6 @@
   <name>Quorate store-node</name>
   <description>A process that hosts many regions and serves clients and peers.</description>
 
-  <properties>
-    <api.fedf471.phase>none</api.fedf471.phase>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
