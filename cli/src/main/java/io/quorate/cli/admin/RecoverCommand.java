@@ -147,7 +147,8 @@ public final class RecoverCommand implements Runnable {
             stuck,
             probe.unreadable(stuck.getRegionsList().stream()
                 .map(region -> Wire.range(region.getRegion().getRange()))
-                .toList()));
+                .toList()),
+            StoreArguments.names(client.placement()));
         if (done.test(now) || System.nanoTime() - deadline >= 0) {
           return now;
         }

@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.model.KeyRange;
+import io.quorate.model.StoreNames;
 import io.quorate.model.Wire;
 import io.quorate.proto.RecoveryResponse;
 import io.quorate.proto.StuckRegion.State;
@@ -11,8 +12,9 @@ import java.util.List;
  *
  * @param stuck the regions without a majority
  * @param unreadable further ranges from which no read has succeeded
+ * @param names the servers of the stores, as far as PD knows them
  */
-record RecoveryFindings(RecoveryResponse stuck, List<KeyRange> unreadable) {
+record RecoveryFindings(RecoveryResponse stuck, List<KeyRange> unreadable, StoreNames names) {
   boolean isWhole() {
     return stuck.getStuck() == 0 && unreadable.isEmpty();
   }

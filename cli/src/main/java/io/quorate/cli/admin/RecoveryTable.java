@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints regions without a majority, as a table or as JSON. */
 final class RecoveryTable {
@@ -24,6 +25,7 @@ final class RecoveryTable {
 
   void print(PrintWriter out, RecoveryFindings found) {
     print(out, found.stuck());
+    printServers(out, found);
     found.unreadable().forEach(range -> out.println("cannot be read: " + keys(range)));
     List<KeyRange> missing = found.missing();
     missing.forEach(range -> out.println("only the lost stores or a backup have: " + keys(range)));
@@ -61,6 +63,22 @@ final class RecoveryTable {
     table.print(out);
     if (found.getStuck() > found.getRegionsCount()) {
       out.println("… and " + (found.getStuck() - found.getRegionsCount()) + " more");
+    }
+  }
+
+  /** Names the servers of the listed stores, since m2 need not be store 2. */
+  private static void printServers(PrintWriter out, RecoveryFindings found) {
+    Stream<Long> survivors = found.stuck().getRegionsList().stream()
+        .flatMap(region -> region.getSurvivorsList().stream())
+        .map(ReplicaReport::getStoreId);
+    String servers = Stream.concat(found.stuck().getLostStoresList().stream(), survivors)
+        .distinct()
+        .sorted()
+        .filter(store -> !found.names().of(store).isEmpty())
+        .map(store -> found.names().of(store) + " is store " + store)
+        .collect(Collectors.joining(", "));
+    if (!servers.isEmpty()) {
+      out.println("servers: " + servers);
     }
   }
 
