@@ -17,7 +17,7 @@
     <!-- "mvn verify" adds these: the SDK, YCSB and etcd's API. The profile cluster-tests runs all others but the long ones. -->
     <smoke.tests>**/SdkGuideIT.java,**/YcsbRunIT.java,**/EtcdApiIT.java</smoke.tests>
     <!-- Soaks, and other tests that start or kill many processes. build/release-check runs them. -->
-    <long.tests>**/OperatorSoakIT.java,**/ProcessClusterIT.java,**/BoundsIT.java,**/StateMemoryIT.java,**/CrashedStoresIT.java,**/RecoveryIT.java,**/PdFailoverIT.java,**/PdKillsIT.java,**/EtcdAccessIT.java</long.tests>
+    <long.tests>**/OperatorSoakIT.java,**/BoundsIT.java,**/StateMemoryIT.java,**/CrashedStoresIT.java,**/RecoveryIT.java,**/PdFailoverIT.java,**/PdKillsIT.java,**/EtcdAccessIT.java</long.tests>
     <!-- Cluster tests wait more than they compute. -->
     <test.threads>3</test.threads>
     <test.heap>2g</test.heap>
