@@ -99,7 +99,7 @@ class RenewalIT {
         .contains("m1 must stay running")
         .matches(text -> text.contains("cannot end: each region needs 3") == (SERVERS == 3));
     assertThat(quorate("store undrain m1")).startsWith("0 ");
-    assertThat(quorate("store undrain m1")).startsWith("4 ").contains(" (m1) is UP");
+    assertThat(quorate("region move-peer 1 m1 m1")).startsWith("4 ").contains(" (m1)");
 
     try (QuorateClient client = QuorateClient.connect(clientAddresses())) {
       var unused = writer.scheduleWithFixedDelay(() -> write(client), 0, 20, TimeUnit.MILLISECONDS);
