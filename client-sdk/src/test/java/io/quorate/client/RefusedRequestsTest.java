@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.sim.SimCluster;
 import io.quorate.client.sim.SimStore;
@@ -19,6 +20,8 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how the complete client continues requests that a fake store keeps refusing. */
 class RefusedRequestsTest {
@@ -87,6 +90,22 @@ class RefusedRequestsTest {
     assertThat(store.seen().stream().filter(Request::hasPrewrite).map(Request::getSequence))
         .hasSizeGreaterThanOrEqualTo(3)
         .satisfies(sequences -> assertThat(sequences.stream().distinct()).hasSize(1));
+  }
+
+  /** A store before release 0.8 refuses a retry without looking for its first attempt. */
+  @ParameterizedTest
+  @EnumSource(names = {"REQUEST_TOO_LARGE", "TOO_MANY_OPERATIONS", "PERMISSION_DENIED"})
+  void aRefusalOutsideTheLogLeavesAnEarlierAttemptUnknown(RefusalCode code) {
+    AtomicInteger puts = new AtomicInteger();
+    SimStore store = cluster.leaderOf("a");
+    store.fault(request ->
+        request.hasPut() && puts.incrementAndGet() == 1 ? SimStore.Outcome.INDETERMINATE : null);
+    store.script(request -> Optional.of(
+            Response.newBuilder().setRefusal(Refusal.newBuilder().setCode(code)))
+        .filter(response -> request.hasPut() && puts.get() > 1));
+
+    assertThatThrownBy(() -> kv.put(A, Z)).isInstanceOf(OutcomeUnknownException.class);
+    assertThatThrownBy(() -> kv.put(A, Z)).isInstanceOf(RefusedException.class);
   }
 
   @Test
