@@ -3,6 +3,7 @@ package io.quorate.placement.node;
 import io.quorate.api.Internal;
 import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
+import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.proto.PlacementSettings;
 import java.time.Duration;
@@ -24,7 +25,7 @@ public record InheritedSettings(PlacementSettings inherited) {
         .setUsersMayCompact(config.history().usersMayCompact())
         .setBackendQuota(parts.backendQuota());
     for (Setting setting : Setting.values()) {
-      if (config.scheduleConfig().isGiven(setting)) {
+      if (isSet(config.scheduleConfig(), setting)) {
         settings.putSchedule(setting.key(), config.scheduleConfig().text(setting));
       }
     }
@@ -38,6 +39,13 @@ public record InheritedSettings(PlacementSettings inherited) {
     return settings.build();
   }
 
+  /** Every configuration has a number of replicas, so only another one shows a choice. */
+  private static boolean isSet(ScheduleConfig config, Setting setting) {
+    return setting == Setting.MAX_REPLICAS
+        ? config.count(setting) != ScheduleConfig.defaults().count(setting)
+        : config.isGiven(setting);
+  }
+
   /**
    * Returns the server's configuration with the inherited settings.
    *
@@ -49,7 +57,7 @@ public record InheritedSettings(PlacementSettings inherited) {
     schedule
         .keySet()
         .removeIf(key -> Setting.named(key)
-            .filter(setting -> !own.scheduleConfig().isGiven(setting))
+            .filter(setting -> !isSet(own.scheduleConfig(), setting))
             .isEmpty());
     HistoryLimits history = inherited.hasRetentionMode()
             && own.history().retention().equals(Retention.DEFAULT)

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What the PD of an invited server takes from its leader. */
@@ -31,6 +32,14 @@ class InheritedSettingsTest {
     assertThat(inherited(leader, UNSET).text(setting)).isEqualTo("77");
     assertThat(inherited(leader, with(setting, setting.byDefault())).text(setting))
         .isEqualTo(setting.byDefault());
+  }
+
+  @Test
+  void theDefaultNumberOfReplicasGivesWayToThatOfTheLeader() {
+    PlacementConfig leader = UNSET.withBootstrap(5, List.of(), 5);
+
+    assertThat(inherited(leader, UNSET.withBootstrap(3, List.of(), 3)).count(Setting.MAX_REPLICAS))
+        .isEqualTo(5);
   }
 
   @Test
