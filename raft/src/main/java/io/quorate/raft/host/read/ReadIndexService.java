@@ -93,6 +93,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     final Set<ReplicaId> confirmed = new HashSet<>();
     final Set<ReplicaId> refused = new HashSet<>();
 
+    /** The voters that are asked only if the fastest ones refuse, or stay silent. */
+    final List<ReplicaId> spare = new ArrayList<>();
+
     Round(long term, long index, Quorum quorum, List<CompletableFuture<ReadPoint>> reads) {
       this.term = term;
       this.index = index;
@@ -115,6 +118,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
 
   @GuardedBy("lock")
   private @Nullable Round round;
+
+  @GuardedBy("lock")
+  private final FastestVoters fastest = new FastestVoters();
 
   @GuardedBy("lock")
   private @Nullable String ended;
@@ -177,21 +183,35 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     return read;
   }
 
-  /** Fails a round that was not confirmed in time. Called periodically during a round. */
+  /**
+   * Asks the remaining voters of a round, and fails it if it was not confirmed in time. Called
+   * periodically during a round.
+   */
   public void expire(long nowNanos) {
     Round late;
+    boolean over;
     lock.lock();
     try {
       late = round;
-      if (late == null || nowNanos - late.startedNanos < timeoutNanos) {
+      if (late == null) {
         return;
       }
-      clearRound();
+      over = nowNanos - late.startedNanos >= timeoutNanos;
+      if (over) {
+        clearRound();
+      }
     } finally {
       lock.unlock();
     }
-    fail(late.reads, Kind.NOT_LEADER, "leadership of term " + late.term + " not confirmed in time");
-    ended(false);
+    if (over) {
+      fail(
+          late.reads,
+          Kind.NOT_LEADER,
+          "leadership of term " + late.term + " not confirmed in time");
+      ended(false);
+    } else {
+      requestFromSpareVoters(late);
+    }
   }
 
   /** Fails all reads after the group has stopped. */
@@ -226,7 +246,7 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
       confirmed(next);
       ended(true);
     } else {
-      requestConfirmation(next);
+      requestConfirmation(next, chooseVoters(next));
     }
     return true;
   }
@@ -305,10 +325,39 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     return opened;
   }
 
-  /** Asks all voters at once, so the round takes as long as the fastest majority. */
-  private void requestConfirmation(Round started) {
-    List<ReplicaId> others = new ArrayList<>(started.quorum.voters());
+  /** Returns the voters to ask now, and keeps the others in the round as spare ones. */
+  private List<ReplicaId> chooseVoters(Round of) {
+    List<ReplicaId> others = new ArrayList<>(of.quorum.voters());
     others.remove(group.self());
+    lock.lock();
+    try {
+      Optional<Set<ReplicaId>> majority = fastest.onRound(of.quorum, of.startedNanos);
+      if (majority.isPresent() && of.refused.isEmpty()) {
+        of.spare.addAll(others);
+        of.spare.removeAll(majority.get());
+        others.removeAll(of.spare);
+      }
+    } finally {
+      lock.unlock();
+    }
+    return others;
+  }
+
+  private void requestFromSpareVoters(Round of) {
+    List<ReplicaId> spare;
+    lock.lock();
+    try {
+      spare = round == of ? List.copyOf(of.spare) : List.of();
+      of.spare.clear();
+    } finally {
+      lock.unlock();
+    }
+    if (!spare.isEmpty()) {
+      requestConfirmation(of, spare);
+    }
+  }
+
+  private void requestConfirmation(Round started, List<ReplicaId> others) {
     GroupTerm.Builder query =
         GroupTerm.newBuilder().setGroupId(group.id().value()).setTerm(started.term);
     for (ReplicaId voter : others) {
@@ -332,6 +381,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
       (yes ? of.confirmed : of.refused).add(voter);
       reached = of.quorum.reachedBy(of.confirmed);
       open = !reached && !of.quorum.deniedBy(of.refused);
+      if (reached) {
+        fastest.onConfirmed(of.confirmed);
+      }
       if (!open) {
         clearRound();
       }
@@ -339,7 +391,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
       lock.unlock();
     }
     if (open) {
-
+      if (!yes) {
+        requestFromSpareVoters(of);
+      }
       return;
     }
     if (reached) {

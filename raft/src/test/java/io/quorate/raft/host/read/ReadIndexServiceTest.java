@@ -53,6 +53,41 @@ class ReadIndexServiceTest {
     }
   }
 
+  /** Returns a pending read whose round has asked only replica 2, since it has responded first. */
+  private CompletableFuture<ReadPoint> readOfABusyGroup() {
+    applied.advance(10);
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (System.nanoTime() - deadline < 0) {
+      group.queries.clear();
+      CompletableFuture<ReadPoint> read = readIndexService.arrive();
+      if (group.queries.size() == 1) {
+        return read;
+      }
+      group.respond(TWO, true);
+    }
+    throw new AssertionError("every round has asked all voters");
+  }
+
+  @Test
+  void busyGroupAsksTheOtherVoterWhenTheFastestIsSilent() {
+    CompletableFuture<ReadPoint> read = readOfABusyGroup();
+
+    readIndexService.expire(System.nanoTime());
+    group.respond(THREE, true);
+
+    assertThat(read).isCompleted();
+  }
+
+  @Test
+  void busyGroupAsksTheOtherVoterAtOnceWhenTheFastestRefuses() {
+    CompletableFuture<ReadPoint> read = readOfABusyGroup();
+
+    group.respond(TWO, false);
+    group.respond(THREE, true);
+
+    assertThat(read).isCompleted();
+  }
+
   @Test
   void aWitnessReplacesTheRoundButNotTheWaitForTheCommitIndex() {
     applied.advance(9);
