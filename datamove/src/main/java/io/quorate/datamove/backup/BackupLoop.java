@@ -177,8 +177,8 @@ public final class BackupLoop {
             == NamespaceKeys.DEFAULT) {
       int others = retries.join(() -> client.base().namespaces().list()).size() - 1;
       if (others > 0) {
-        progress.accept(
-            "this backup has only the namespace default, not the " + others + " others");
+        progress.accept("this backup covers the namespace default; the " + others
+            + " other namespaces have their own backups only with --all-namespaces");
       }
     }
   }
