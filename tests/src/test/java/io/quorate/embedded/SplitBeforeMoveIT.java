@@ -9,7 +9,6 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
-import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.store.SplitConfig;
 import java.time.Duration;
@@ -68,7 +67,6 @@ class SplitBeforeMoveIT {
 
   /** Repeats the command, since a split may cancel the move. */
   private void moveFirstRegion() {
-    awaitCounters();
     AdminClient admin = cluster.client().placement().admin();
     admin.pauseScheduler("balance-region-scheduler", NEVER).join();
     cluster.startStore(2);
@@ -80,15 +78,6 @@ class SplitBeforeMoveIT {
       admin.movePeer(first.id(), SOURCE, TARGET).join();
       return false;
     });
-  }
-
-  /** A new replica is counted in the background. Until then it moves without a check. */
-  private void awaitCounters() {
-    StoreEngine source = Engines.of(cluster, 1);
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(source.regions())
-            .anyMatch(region -> region.counters().filter(LIMITS::isReachedBy).isPresent()));
   }
 
   private List<Located> regions() {

@@ -56,6 +56,7 @@ import io.quorate.region.transaction.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -594,5 +595,10 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   /** Returns the size of all versions; an estimate until the replica is counted. */
   public long approximateBytes() {
     return machine.store().approximateBytes();
+  }
+
+  /** Returns the counted size, or the region's share of it after a split; empty without either. */
+  public OptionalLong countedBytes() {
+    return machine.store().countedBytes();
   }
 }

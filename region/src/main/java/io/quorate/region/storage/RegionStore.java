@@ -23,6 +23,7 @@ import io.quorate.region.transaction.TxnId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -185,6 +186,11 @@ public final class RegionStore {
     return counters
         .approximateBytes()
         .orElseGet(() -> store.database().approximateBytes(descriptor().range()));
+  }
+
+  /** Returns the counted size, or the replica's share of it after a split; empty without either. */
+  public OptionalLong countedBytes() {
+    return counters.approximateBytes();
   }
 
   /**

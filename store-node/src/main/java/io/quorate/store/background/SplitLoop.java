@@ -176,12 +176,16 @@ public final class SplitLoop implements AutoCloseable {
 
   /**
    * Begins a move of the region, unless the region splits first. A joining store lowers the limits
-   * and receives its first move at once, so a large region waits for a new check. The repair of a
-   * failed replica does not. Thread-safe.
+   * and receives its first move at once, so a large region waits for a new check. A region of
+   * unknown size drops the command, and PD repeats it. The repair of a failed replica waits for
+   * neither. Thread-safe.
    */
   public void splitOrMove(RegionHost region, Runnable move) {
     RegionDescriptor before = region.descriptor();
-    if (!isTooLarge(region, config.limits()) || !region.health().down().isEmpty()) {
+    boolean repairs = !region.health().down().isEmpty();
+    if (!repairs && region.countedBytes().isEmpty()) {
+      LOG.debug("move waits until the region is counted: region={}", before.id());
+    } else if (repairs || !isTooLarge(region, config.limits())) {
       move.run();
     } else if (moving.size() < MAX_ORDERED && moving.add(before.id())) {
       thread.execute(() -> {
