@@ -56,7 +56,6 @@ import io.quorate.region.transaction.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -597,8 +596,8 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return machine.store().approximateBytes();
   }
 
-  /** Returns the counted size, or the region's share of it after a split; empty without either. */
-  public OptionalLong countedBytes() {
-    return machine.store().countedBytes();
+  /** Returns whether the size is unknown, and a count in the background will find it. */
+  public boolean awaitsCount() {
+    return machine.store().awaitsCount();
   }
 }

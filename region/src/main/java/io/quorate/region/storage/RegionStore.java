@@ -23,7 +23,6 @@ import io.quorate.region.transaction.TxnId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -188,9 +187,9 @@ public final class RegionStore {
         .orElseGet(() -> store.database().approximateBytes(descriptor().range()));
   }
 
-  /** Returns the counted size, or the replica's share of it after a split; empty without either. */
-  public OptionalLong countedBytes() {
-    return counters.approximateBytes();
+  /** Returns whether the size is unknown, and a count in the background will find it. */
+  public boolean awaitsCount() {
+    return counters.awaitsCount();
   }
 
   /**

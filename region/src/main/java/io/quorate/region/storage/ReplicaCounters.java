@@ -118,6 +118,11 @@ final class ReplicaCounters {
         : OptionalLong.of(Math.max(0, start.getAsLong() + changes().bytes()));
   }
 
+  /** Returns whether there is no size yet. A corrupt replica will never have one. */
+  synchronized boolean awaitsCount() {
+    return approximateBytes().isEmpty() && !base.corrupt;
+  }
+
   private synchronized RegionCounters changes() {
     return written.minus(removed);
   }

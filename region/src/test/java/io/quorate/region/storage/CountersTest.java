@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
@@ -110,6 +111,19 @@ class CountersTest {
   private static GcPass finish(GcPass pass) {
     while (!pass.step(100)) {}
     return pass;
+  }
+
+  @Test
+  void aCountThatFindsCorruptDataIsNotAwaitedAnyMore() {
+    put(region, 0, KEYS);
+    assertThat(region.awaitsCount()).isTrue();
+
+    store.store().counting().run(() -> true, () -> {
+      throw new CorruptDataException("checksum mismatch");
+    });
+
+    assertThat(region.counters()).isEmpty();
+    assertThat(region.awaitsCount()).isFalse();
   }
 
   @Test

@@ -183,7 +183,7 @@ public final class SplitLoop implements AutoCloseable {
   public void splitOrMove(RegionHost region, Runnable move) {
     RegionDescriptor before = region.descriptor();
     boolean repairs = !region.health().down().isEmpty();
-    if (!repairs && region.countedBytes().isEmpty()) {
+    if (!repairs && region.awaitsCount()) {
       LOG.debug("move waits until the region is counted: region={}", before.id());
     } else if (repairs || !isTooLarge(region, config.limits())) {
       move.run();
