@@ -30,18 +30,18 @@ class FastestVotersTest {
   }
 
   @Test
-  void aGroupWithFewRoundsAlwaysAsksAll() {
+  void aGroupWithFewRoundsAlwaysQueriesAll() {
     assertThat(roundsWithAll(100, 3 * MILLISECOND)).isEqualTo(100);
   }
 
   @Test
-  void aBusyGroupAsksAllOnceInEachWindow() {
+  void aBusyGroupQueriesAllOnceInEachWindow() {
     assertThat(roundsWithAll(20, MILLISECOND)).isEqualTo(20);
     assertThat(roundsWithAll(100, MILLISECOND)).isEqualTo(5);
   }
 
   @Test
-  void allAreAskedAgainAfterAStall() {
+  void allAreQueriedAgainAfterAStall() {
     var unused = roundsWithAll(50, MILLISECOND);
     now += 100 * MILLISECOND;
 
@@ -49,7 +49,7 @@ class FastestVotersTest {
   }
 
   @Test
-  void allAreAskedIfTheFastestAreNoMajorityAnyMore() {
+  void allAreQueriedIfTheFastestAreNoMajorityAnyMore() {
     var unused = roundsWithAll(50, MILLISECOND);
     Quorum moved = new Quorum(List.of(List.of(ONE, THREE, new ReplicaId(4, 14))));
 

@@ -69,7 +69,7 @@ class ReadIndexServiceTest {
   }
 
   @Test
-  void busyGroupAsksTheOtherVoterWhenTheFastestIsSilent() {
+  void busyGroupQueriesTheOtherVoterWhenTheFastestIsSilent() {
     CompletableFuture<ReadPoint> read = readOfABusyGroup();
 
     readIndexService.expire(System.nanoTime());
@@ -79,7 +79,7 @@ class ReadIndexServiceTest {
   }
 
   @Test
-  void busyGroupAsksTheOtherVoterAtOnceWhenTheFastestRefuses() {
+  void busyGroupQueriesTheOtherVoterAtOnceWhenTheFastestRefuses() {
     CompletableFuture<ReadPoint> read = readOfABusyGroup();
 
     group.respond(TWO, false);
