@@ -264,7 +264,12 @@ public final class SnapshotInstaller {
             + " would overwrite " + other + ", which is not one of its predecessors");
       });
       try (WriteBatch batch = new WriteBatch()) {
-        place.ended.forEach(one -> store.end(batch, one.descriptor()));
+        for (RegionStore merged : place.ended) {
+          RegionDescriptor ended = merged.descriptor();
+          store.end(batch, ended);
+          // Its leases are found by its id, which the marker does not record for a later wipe.
+          RegionColumnRanges.delete(store.database(), batch, ended.id(), ended.range());
+        }
         // From now on no descriptor refers to the data in the ranges.
         store.database().deleteMeta(batch, place.region);
         ReplicaRecord marker =
@@ -283,8 +288,6 @@ public final class SnapshotInstaller {
 
   private void delete(Place place) {
     try (WriteBatch batch = new WriteBatch()) {
-      place.ended.forEach(one -> RegionColumnRanges.delete(
-          store.database(), batch, one.descriptor().id(), one.descriptor().range()));
       place.ranges.forEach(
           range -> RegionColumnRanges.delete(store.database(), batch, place.region, range));
       database.writeIndependent(batch);

@@ -20,7 +20,9 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.lease.LeaseKeyCommand;
+import io.quorate.region.lease.KeyRanges;
 import io.quorate.region.lease.Registration;
+import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -352,6 +355,7 @@ final class MergeWriteTest {
       RegionStore oldLeft = behind.create(LEFT.value(), LOW);
       RegionStore oldRight = behind.create(RIGHT.value(), HIGH);
       put(oldRight, 2, 3, 1, Bytes.utf8("o"));
+      attach(behind, oldRight, 5, Bytes.utf8("o"));
       RegionStore beyond = behind.create(9, BEYOND);
       put(beyond, 2, 4, 1, Bytes.utf8("z"));
       merge();
@@ -393,8 +397,26 @@ final class MergeWriteTest {
         ReplicaRecord marker = behind.store().replica(LEFT).orElseThrow();
         assertThat(marker.state()).isEqualTo(ReplicaRecord.State.INSTALLING);
         assertThat(marker.ranges()).contains(HIGH);
+        try (WriteBatch batch = new WriteBatch()) {
+          new SnapshotInstaller(behind.store(), behind.database()).wipe(batch, LEFT, marker);
+          behind.database().writeIndependent(batch);
+        }
       }
+      assertThat(behind.records(StoreDatabase.LEASE)).isEmpty();
       pinned.close();
+    }
+  }
+
+  private static void attach(TestStore store, RegionStore region, long lease, Bytes key)
+      throws RocksDBException {
+    ColumnFamilyHandle leases = store.database().family(StoreDatabase.LEASE);
+    try (WriteBatch batch = new WriteBatch()) {
+      batch.put(
+          leases,
+          LeaseColumnFamily.registration(region.descriptor().id(), lease),
+          new Registration(lease, 1, 0, KeyRanges.NONE).encode());
+      batch.put(leases, LeaseColumnFamily.key(lease, key), new byte[0]);
+      store.database().writeIndependent(batch);
     }
   }
 
