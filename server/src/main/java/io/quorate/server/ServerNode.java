@@ -270,7 +270,7 @@ public final class ServerNode implements AutoCloseable {
         return Optional.empty();
       }
       if (e.retiredStore().isPresent() && placement.isPresent()) {
-        RetiredVoter.awaitRemoval(config, members(), identity.placementId(), failure);
+        new RetiredVoter(identity.placementId(), members()).awaitRemoval(config, failure);
       }
       StoreStartException cause =
           e.notAdmitted().isPresent() ? e : refusal.map(StoreStartException::of).orElse(e);
