@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Takes random steps on a simulated cluster of three servers, without reading the manual and
@@ -128,10 +129,20 @@ final class CarelessOperator {
   private void start(String address, CommandLine line) {
     kill(address);
     if (isRecognizable(disk(address))) {
-
+      boolean besideOriginal = originals(disk(address)).findAny().isPresent();
       linesOf(address).add(line);
       cluster.start(line, disk(address));
+      if (besideOriginal) {
+        // If the original went on and stopped before their comparison, this would be an outdated
+        // copy that nobody can recognize.
+        pause(1);
+      }
     }
+  }
+
+  private Stream<SimServer> originals(SimDisk copy) {
+    return cluster.running().stream()
+        .filter(other -> other.disk.identity.incarnation() == copy.identity.incarnation());
   }
 
   /**
@@ -143,9 +154,8 @@ final class CarelessOperator {
     List<SimDisk> others = mounted.values().stream()
         .filter(other -> other != disk && other.store != 0)
         .toList();
-    boolean seesOriginal = cluster.running().stream()
-        .filter(other -> other.disk.identity.incarnation() == disk.identity.incarnation())
-        .allMatch(other -> other.is(StartState.ADMITTED) && cluster.isOpen());
+    boolean seesOriginal =
+        originals(disk).allMatch(other -> other.is(StartState.ADMITTED) && cluster.isOpen());
     if (cluster.isNewest(disk)) {
       return seesOriginal
           && cluster.running().stream()
