@@ -5,9 +5,11 @@ import io.quorate.placement.registry.RegionInfo;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +97,9 @@ public final class BalanceRegions implements Scheduler {
     /** By store: whether it could fill another one without the limits. Computed on use. */
     private final Map<Integer, Boolean> couldFill = new HashMap<>();
 
-    private final int[] tried;
+    /** By store. */
+    private final Map<Integer, Iterator<RegionInfo>> untried = new HashMap<>();
+
     private Integer[] order;
 
     Pass(ClusterView view, ScheduleConfig config, boolean onlyFills) {
@@ -105,7 +109,6 @@ public final class BalanceRegions implements Scheduler {
       isolation = new Isolation(view, config);
       imbalance = new Imbalance(plan, config);
       tolerance = tolerance(view, config);
-      tried = new int[view.storeCount()];
       order = byScore(plan, config);
       share = Arrays.stream(order)
           .map(view::store)
@@ -137,10 +140,9 @@ public final class BalanceRegions implements Scheduler {
     }
 
     private boolean planFrom(int source) {
-      int[] held = plan.view().held(source);
-      int from = held.length == 0 ? 0 : (int) (plan.view().round() * 17 % held.length);
-      while (tried[source] < Math.min(TRIES_PER_STORE, held.length)) {
-        RegionInfo region = plan.view().region(held[(from + tried[source]++) % held.length]);
+      Iterator<RegionInfo> regions = untried.computeIfAbsent(source, this::candidates);
+      while (regions.hasNext()) {
+        RegionInfo region = regions.next();
         Peer peer = peerOn(plan, region, source);
         if (peer != null
             && move(region, peer) instanceof SchedulingDecision.Planned planned
@@ -150,6 +152,20 @@ public final class BalanceRegions implements Scheduler {
         }
       }
       return false;
+    }
+
+    /**
+     * Returns this round's sample of a store's regions. Those that exceed the tolerance come first:
+     * as the last move, one could leave its source so far below the others that it gets a replica
+     * again. The sample is not sorted by size, since all stores would then give the same regions.
+     */
+    private Iterator<RegionInfo> candidates(int source) {
+      int[] held = plan.view().held(source);
+      long from = plan.view().round() * 17;
+      return IntStream.range(0, Math.min(TRIES_PER_STORE, held.length))
+          .mapToObj(at -> plan.view().region(held[(int) ((from + at) % held.length)]))
+          .sorted(Comparator.comparing(region -> ClusterView.size(region) <= tolerance))
+          .iterator();
     }
 
     private double lowest() {
