@@ -137,17 +137,31 @@ public final class PathSelector implements AutoCloseable {
             (one, other) -> other));
   }
 
-  /** Returns whether the address responds now, without a relay. The future never fails. */
-  public CompletableFuture<Boolean> responds(String address) {
-    return probe(address, Optional.empty(), RELAY_TIMEOUT);
+  /**
+   * Returns whether the address responds now, without a relay. The future never fails.
+   *
+   * @param owner recognizes the process that has the address now. If the probes expect a process,
+   *     they expect this one from now on, since the former one may have been replaced
+   */
+  public CompletableFuture<Boolean> responds(String address, Probe.Check owner) {
+    Search search = searches.get(address);
+    if (search == null || search.expected.isEmpty()) {
+      return probe(address, Optional.empty(), RELAY_TIMEOUT, Probe::ping);
+    }
+    search.expected = Optional.of(owner);
+    return probe(address, Optional.empty(), RELAY_TIMEOUT, owner);
   }
 
   private CompletableFuture<Boolean> probe(
       String address, Optional<String> relay, Duration timeout) {
+    return probe(address, relay, timeout, expectedAt(address).orElse(Probe::ping));
+  }
+
+  private CompletableFuture<Boolean> probe(
+      String address, Optional<String> relay, Duration timeout, Probe.Check check) {
     return closed
         ? CompletableFuture.completedFuture(false)
-        : Probe.send(
-            probes.apply(address).open(relay), timeout, expectedAt(address).orElse(Probe::ping));
+        : Probe.send(probes.apply(address).open(relay), timeout, check);
   }
 
   /** Same as {@link #suspect}, if a channel to the address is open. */

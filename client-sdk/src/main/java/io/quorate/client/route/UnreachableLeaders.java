@@ -3,9 +3,11 @@ package io.quorate.client.route;
 import io.quorate.api.Internal;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.relay.PathSelector;
+import io.quorate.client.store.StoreLink;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.Wire;
+import io.quorate.proto.Envelope;
 import io.quorate.proto.StoreStatus;
 import java.time.Duration;
 import java.util.List;
@@ -84,8 +86,10 @@ public record UnreachableLeaders(PlacementClient placement, ChannelFactory chann
   private CompletableFuture<Optional<Long>> confirm(PathSelector paths, StoreStatus store) {
     // Its probes must go on although an unhealthy process gets no requests.
     paths.suspect(address(store));
+    Envelope envelope = Wire.clientEnvelope(
+        placement.clusterId(), /* clientId= */ 0, Wire.store(store.getStore()).id());
     return paths
-        .responds(address(store))
+        .responds(address(store), StoreLink.recognizing(envelope, channels.loop()))
         .thenApply(responds ->
             responds ? Optional.empty() : Optional.of(store.getStore().getStoreId()));
   }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * A channel to one store, with the envelope that names the store. Thread-safe.
@@ -45,9 +46,12 @@ public record StoreLink(LoopChannel channel, Envelope envelope) {
 
   /** Drops the connection, which has reached another store or cluster. */
   public void onMisdirected() {
-    Probe.onMisdirected(
-        channel.channel(),
-        (other, timeout) ->
-            new StoreLink(new LoopChannel(other, channel.loop()), envelope).responds(timeout));
+    Probe.onMisdirected(channel.channel(), recognizing(envelope, channel.loop()));
+  }
+
+  /** Returns the check that only the store passes which the envelope names. */
+  public static Probe.Check recognizing(Envelope envelope, ScheduledExecutorService loop) {
+    return (channel, timeout) ->
+        new StoreLink(new LoopChannel(channel, loop), envelope).responds(timeout);
   }
 }
