@@ -17,12 +17,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One round of {@code quorate soak --servers --operator}, on real processes. */
 @StartsProcesses
 class OperatorSoakIT {
-  @TempDir
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
   @AfterEach
