@@ -95,10 +95,11 @@ class RenewalIT {
     IntStream.rangeClosed(1, SERVERS)
         .forEach(number -> add(new Machine(number, number % ZONES, founding)));
     awaitWhole();
-    assertThat(quorate("store drain m1 --wait --wait-timeout 0s"))
-        .contains("m1 must stay running")
-        .matches(text -> text.contains("cannot end: each region needs 3") == (SERVERS == 3));
-    assertThat(quorate("store undrain m1")).startsWith("0 ");
+    if (SERVERS == 3) {
+      assertThat(quorate("store drain m1 --wait --wait-timeout 0s"))
+          .contains("m1 must stay running", "cannot end: each region needs 3");
+      assertThat(quorate("store undrain m1")).startsWith("0 ");
+    }
     assertThat(quorate("region move-peer 1 m1 m1")).startsWith("4 ").contains(" (m1)");
 
     try (QuorateClient client = QuorateClient.connect(clientAddresses())) {
@@ -121,6 +122,14 @@ class RenewalIT {
     }
 
     assertThat(quorate("store list")).contains("  " + machines.get(0).name() + "\n");
+    if (SERVERS > 3) {
+      // This drain can end before an undrain arrives, so it follows the renewals.
+      String last = machines.get(machines.size() - 1).name();
+      assertThat(quorate("store drain " + last + " --wait"))
+          .startsWith("0 ")
+          .contains(last + " must stay running")
+          .doesNotContain("cannot end");
+    }
     statusNamesTheDeadServers();
   }
 
