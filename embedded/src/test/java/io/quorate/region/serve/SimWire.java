@@ -12,8 +12,10 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
@@ -186,12 +188,20 @@ final class SimWire {
           .build());
       return;
     }
-    cluster
-        .host((int) store.value(), new RegionId(request.getRegionId()))
-        .ifPresent(host -> host.handle(new RegionRequest(request, "", 0, clientId), response -> {
-          observer.accept(request, response);
-          sink.accept(response);
-        }));
+    RegionId region = new RegionId(request.getRegionId());
+    Optional<RegionHost> host = cluster.host((int) store.value(), region);
+    if (host.isPresent()) {
+      host.get().handle(new RegionRequest(request, "", 0, clientId), response -> {
+        observer.accept(request, response);
+        sink.accept(response);
+      });
+    } else if (cluster.isUp((int) store.value())) {
+      // For example, the store has not applied the split that creates the region yet.
+      sink.accept(Response.newBuilder()
+          .setRequestId(request.getRequestId())
+          .setRegionError(Wire.error(new RegionError.RegionNotFound(region, "not on this store")))
+          .build());
+    }
   }
 
   /** The two directions of a connection to all stores. */
