@@ -287,7 +287,7 @@ class KubernetesPatternIT {
     Watched watch = Watched.open(server, PODS, after + 1);
     List<Event> events = new ArrayList<>();
     long revision = after;
-    while (events.size() < enough && !(over.get() && revision > after)) {
+    while (events.size() < enough && !hasSeenAllWrites(revision)) {
       WatchResponse response = watch.received().poll(20);
       if (response == null) {
         watch.requestProgress();
@@ -300,6 +300,14 @@ class KubernetesPatternIT {
     watch.requests().onCompleted();
     stretches.add(new Stretch(after, revision, events));
     return revision;
+  }
+
+  /**
+   * Returns whether the writers have ended at or before a revision. A watch that starts after it
+   * receives no event, and as in etcd no progress either.
+   */
+  private boolean hasSeenAllWrites(long revision) {
+    return over.get() && revision >= Collections.max(acknowledged.keySet());
   }
 
   private void write(int writer) {
@@ -360,6 +368,11 @@ class KubernetesPatternIT {
       for (Future<Seen> informer : informers) {
         evaluate(informer.get(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS), history);
       }
+      // An informer may begin its last watch after the last write.
+      long newest = list(0, PODS, 7).revision();
+      assertThat(threads.submit(() -> follow(0, newest, 1, new ArrayList<>())))
+          .succeedsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .isEqualTo(newest);
       assertThat(churn.cuts()).isPositive();
       LOG.info(
           "{} changes, {} conflicts, {} moves of leaders, {} cuts",
