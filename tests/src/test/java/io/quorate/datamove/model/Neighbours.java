@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
  */
 final class Neighbours {
   private static final Bytes VALUE = Bytes.utf8("of a neighbour");
+  private static final String BARRIER = "neighbours";
 
   private final Run run;
   private final QuorateClient operator;
@@ -34,7 +35,9 @@ final class Neighbours {
   Neighbours(Run run) {
     this.run = run;
     this.operator = run.cluster().processes().client();
+    SetUpBarrier.hold(operator, BARRIER);
     fill(operator, 0);
+    operator.placement().history().release(BARRIER).join();
     this.kept = operator.blocking().range(KeyRange.ALL).kvs();
   }
 

@@ -92,7 +92,7 @@ final class Scenario {
       WatchOptions watch = WatchOptions.DEFAULT;
       if (features.contains(Feature.RETENTION)) {
         // The watch that gives the model its order must not miss a change.
-        hold(client, WATCH_BARRIER, 0);
+        SetUpBarrier.hold(client, WATCH_BARRIER);
         watch = watch.withBelowCompacted();
       }
       List<KeyValue> initial = origin.fill(client, directory, random, coverage);
