@@ -505,8 +505,12 @@ class QuorateClientTest {
     cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
     CompletableFuture<PutResult> sent = client.put(key("a"), key("1"));
     Awaitility.await().until(() -> !cluster.leaderOf("a").seen().isEmpty());
-    cluster.loseLeader("z");
-    CompletableFuture<PutResult> waiting = client.put(key("z"), key("1"));
+    // A client with a route would send the write, also to a region without a leader.
+    cluster.placement().stop();
+    CompletableFuture<PutResult> waiting;
+    try (QuorateClient withoutRoutes = QuorateClient.open(cluster.config(Duration.ofSeconds(60)))) {
+      waiting = withoutRoutes.put(key("z"), key("1"));
+    }
     client.close();
     assertThatThrownBy(sent::join).hasCauseInstanceOf(OutcomeUnknownException.class);
     assertThatThrownBy(waiting::join).hasCauseInstanceOf(ClientClosedException.class);
