@@ -2,6 +2,7 @@ package io.quorate.placement.schedule;
 
 import io.quorate.model.Peer;
 import io.quorate.placement.registry.RegionInfo;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +30,8 @@ public final class BalanceRegions implements Scheduler {
 
   /** Maximum number of regions of a store that are checked in one round. */
   private static final int TRIES_PER_STORE = 64;
+
+  private static final int MIN_STRIDE = 17;
 
   /**
    * Share of the largest store's regions that is tolerated as a difference (as in TiKV's PD,
@@ -155,16 +158,22 @@ public final class BalanceRegions implements Scheduler {
     }
 
     /**
-     * Returns this round's sample of a store's regions. Those that exceed the tolerance come first:
-     * as the last move, one could leave its source so far below the others that it gets a replica
-     * again. The sample is not sorted by size, since all stores would then give the same regions.
+     * Returns this round's sample of a store's regions. Each region comes first in some round, so a
+     * move that {@link BalanceHysteresis} holds back cannot hide the others for ever.
+     *
+     * <p>While a store is new, those that exceed the tolerance come first: as the last move, one
+     * could leave its source so far below the others that it gets a replica again. The sample is
+     * not sorted by size, since all stores would then give the same regions.
      */
     private Iterator<RegionInfo> candidates(int source) {
       int[] held = plan.view().held(source);
-      long from = plan.view().round() * 17;
+      long from = plan.view().round() * stride(held.length);
+      boolean largeFirst =
+          plan.view().stores().stream().anyMatch(store -> store.quota().isNew());
       return IntStream.range(0, Math.min(TRIES_PER_STORE, held.length))
           .mapToObj(at -> plan.view().region(held[(int) ((from + at) % held.length)]))
-          .sorted(Comparator.comparing(region -> ClusterView.size(region) <= tolerance))
+          .sorted(
+              Comparator.comparing(region -> largeFirst && ClusterView.size(region) <= tolerance))
           .iterator();
     }
 
@@ -285,6 +294,16 @@ public final class BalanceRegions implements Scheduler {
                   100 * usedShare(to))
               : String.format(Locale.ROOT, "the minimum is %.1f", mib(needed))));
     }
+  }
+
+  /** Returns by how much the sample advances in a round. It is coprime to the number of regions. */
+  private static int stride(int regions) {
+    BigInteger count = BigInteger.valueOf(Math.max(1, regions));
+    int stride = MIN_STRIDE;
+    while (!count.gcd(BigInteger.valueOf(stride)).equals(BigInteger.ONE)) {
+      stride++;
+    }
+    return stride;
   }
 
   private static @Nullable String whyNotMovable(

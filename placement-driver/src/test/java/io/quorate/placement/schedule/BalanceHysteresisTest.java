@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fourth store lacks its share, so the scheduler plans moves whenever it runs. */
 class BalanceHysteresisTest {
@@ -64,6 +67,27 @@ class BalanceHysteresisTest {
     createRegions(0);
     rest(40);
     assertThat(minute()).isNotEmpty();
+  }
+
+  /** A held move hides the later ones of its round, since the plan counts it as done. */
+  @ParameterizedTest
+  @ValueSource(ints = {16, 17, 34})
+  void everyRegionIsPlannedFirstInSomeRound(int regions) {
+    LongStream.rangeClosed(1, 4).forEach(store -> cluster.store(store, Map.of()));
+    for (long id = 1; id <= regions; id++) {
+      long replicas = 10 * id;
+      cluster.region(
+          id,
+          id == 1 ? Bytes.EMPTY : Bytes.utf8("k" + (100 + id)),
+          id == regions ? Bytes.EMPTY : Bytes.utf8("k" + (101 + id)),
+          id % 4 == 0 ? 4 * REGION_BYTES : REGION_BYTES,
+          LongStream.rangeClosed(1, 3)
+              .mapToObj(store -> Peer.voter(store, replicas + store))
+              .toList(),
+          /* led= */ true);
+    }
+
+    assertThat(Stream.generate(() -> planned().get(0).id()).limit(regions)).doesNotHaveDuplicates();
   }
 
   @Test
