@@ -7,7 +7,9 @@ import io.quorate.datamove.storage.S3Settings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Options for backups and archives in S3. Filled in by picocli. */
 final class StorageOptions {
@@ -40,6 +42,10 @@ final class StorageOptions {
           "Trust these CA certificates (PEM) for S3. Default: AWS_CA_BUNDLE, else those of the JVM.")
   private String cacert = "";
 
+  @Spec(Spec.Target.MIXEE)
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
   /**
    * Opens the place of a backup or archive.
    *
@@ -54,7 +60,7 @@ final class StorageOptions {
             Optional.of(region).filter(name -> !name.isEmpty()),
             instanceRole,
             Optional.of(cacert).filter(file -> !file.isEmpty()).map(Path::of))
-        .open(S3Location.parse(place.toString()));
+        .open(S3Location.parse(place.toString()), spec.commandLine().getErr()::println);
   }
 
   private static URI url(String text) {

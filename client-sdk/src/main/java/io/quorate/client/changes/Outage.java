@@ -14,6 +14,13 @@ import java.util.concurrent.TimeUnit;
  * thread-safe.
  */
 public final class Outage {
+  /**
+   * How long a backup or a restore waits for its cluster, and for its storage.
+   *
+   * @hidden
+   */
+  public static final Duration COPY_LIMIT = Duration.ofMinutes(10);
+
   static final Backoff BACKOFF = new Backoff(100, 10_000);
 
   private final Duration limit;

@@ -117,7 +117,6 @@ public final class ArchiveLoop {
         progress.accept("this cluster writes timeline " + timeline + " of the archive");
       }
       listener.onWriting();
-      settings.storage().removeUnfinished();
       ChangeFeedOptions feed = ChangeFeedOptions.of(
               FeedNames.of(
                   "archive-" + settings.name(), FeedNames.storedId(settings.storage(), ID_FILE)),

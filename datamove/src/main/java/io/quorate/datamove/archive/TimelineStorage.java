@@ -117,11 +117,6 @@ class TimelineStorage implements FileStorage {
     archive.sync();
   }
 
-  @Override
-  public void removeUnfinished() {
-    archive.removeUnfinished();
-  }
-
   /** Each timeline has its own lock, so that no predecessor can stop its writer. */
   @Override
   public WriterLock lock(String name) {

@@ -46,7 +46,6 @@ public final class BackupStore implements BackupSource {
     if (!storage.list().isEmpty()) {
       throw new BackupException(storage + " is not empty: a backup needs an empty directory");
     }
-    storage.removeUnfinished();
     return new BackupStore(storage);
   }
 

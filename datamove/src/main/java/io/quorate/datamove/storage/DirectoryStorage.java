@@ -194,11 +194,6 @@ public final class DirectoryStorage implements AppendableStorage {
   }
 
   @Override
-  public void removeUnfinished() {
-    // Everything is in files here.
-  }
-
-  @Override
   public WriterLock lock(String name) {
     Path file = directory.resolve(name);
     try {

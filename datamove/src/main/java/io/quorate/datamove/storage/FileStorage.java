@@ -53,9 +53,6 @@ public interface FileStorage {
   /** Makes the names of files and folders durable. */
   void sync();
 
-  /** Removes what an interrupted process left in the storage outside of any file. */
-  void removeUnfinished();
-
   /** Makes the caller the only writer of an archive. */
   WriterLock lock(String name);
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
@@ -14,34 +15,32 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
  * slow. Not thread-safe.
  */
 final class S3Input extends InputStream {
-  /** Attempts without any progress. */
-  private static final int TRIES = 5;
-
-  private final S3Client client;
+  private final S3Requests requests;
   private final S3Location location;
   private final String name;
+  private final String action;
   private final String version;
   private final long length;
   private @Nullable ResponseInputStream<GetObjectResponse> connection;
   private long at;
 
   /** Opens an object. Throws {@link StorageException.Missing} if it does not exist. */
-  S3Input(S3Client client, S3Location location, String name) {
-    this.client = client;
+  S3Input(S3Requests requests, S3Location location, String name) {
+    this.requests = requests;
     this.location = location;
     this.name = name;
-    ResponseInputStream<GetObjectResponse> first = open(GetObjectRequest.builder());
+    this.action = "read " + location + "/" + name;
+    ResponseInputStream<GetObjectResponse> first =
+        requests.send(action, client -> open(client, GetObjectRequest.builder()));
     this.connection = first;
     this.version = first.response().eTag();
     this.length = first.response().contentLength();
   }
 
-  private ResponseInputStream<GetObjectResponse> open(GetObjectRequest.Builder request) {
-    return S3Storage.request(
-        "read " + location + "/" + name,
-        location,
-        () -> client.getObject(
-            request.bucket(location.bucket()).key(location.key(name)).build()));
+  private ResponseInputStream<GetObjectResponse> open(
+      S3Client client, GetObjectRequest.Builder request) {
+    return client.getObject(
+        request.bucket(location.bucket()).key(location.key(name)).build());
   }
 
   @Override
@@ -55,23 +54,20 @@ final class S3Input extends InputStream {
     if (at == length) {
       return -1;
     }
-    for (int tries = 1; ; tries++) {
+    return requests.send(action, client -> {
       try {
-        return readOnce(into, from, bytes);
+        return readOnce(client, into, from, bytes);
       } catch (IOException e) {
         disconnect();
-        if (tries == TRIES) {
-          throw new IOException(
-              "the connection to the S3 server was lost " + TRIES + " times: " + e, e);
-        }
+        throw SdkClientException.create("the connection was lost", e);
       }
-    }
+    });
   }
 
-  private int readOnce(byte[] into, int from, int bytes) throws IOException {
+  private int readOnce(S3Client client, byte[] into, int from, int bytes) throws IOException {
     ResponseInputStream<GetObjectResponse> open = connection;
     if (open == null) {
-      open = open(GetObjectRequest.builder().range("bytes=" + at + "-").ifMatch(version));
+      open = open(client, GetObjectRequest.builder().range("bytes=" + at + "-").ifMatch(version));
       connection = open;
     }
     int read = open.read(into, from, bytes);

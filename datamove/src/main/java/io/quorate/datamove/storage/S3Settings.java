@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -61,7 +62,16 @@ public record S3Settings(
 
   /** Opens a place in a bucket. */
   public FileStorage open(S3Location location) {
-    return new S3Storage(client(), location);
+    return open(location, line -> {});
+  }
+
+  /**
+   * Opens a place in a bucket.
+   *
+   * @param lines receives the reason of each retry while the server is unavailable
+   */
+  public FileStorage open(S3Location location, Consumer<String> lines) {
+    return new S3Storage(new S3Requests(client(), location.bucket(), lines), location);
   }
 
   private S3Client client() {

@@ -1,19 +1,15 @@
 package io.quorate.datamove.storage;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
-import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -21,36 +17,19 @@ import software.amazon.awssdk.utils.Md5Utils;
 final class S3Storage implements FileStorage {
   private static final String FOLDER_END = "/";
 
-  private final S3Client client;
+  private final S3Requests requests;
   private final S3Location location;
 
-  S3Storage(S3Client client, S3Location location) {
-    this.client = client;
+  S3Storage(S3Requests requests, S3Location location) {
+    this.requests = requests;
     this.location = location;
-  }
-
-  /** Runs a request and explains its errors. */
-  private <T> T request(String action, Supplier<T> request) {
-    return request(action, location, request);
-  }
-
-  static <T> T request(String action, S3Location at, Supplier<T> request) {
-    try {
-      return request.get();
-    } catch (SdkException e) {
-      if (e instanceof AbortedException) {
-        // The thread was interrupted: its owner must see it.
-        Thread.currentThread().interrupt();
-      }
-      throw S3Errors.of(action, at, e);
-    }
   }
 
   @Override
   public List<Entry> list() {
-    List<Entry> entries = new ArrayList<>();
     int prefix = location.prefix().length();
-    return request("list " + this, () -> {
+    return requests.send("list " + this, client -> {
+      List<Entry> entries = new ArrayList<>();
       for (ListObjectsV2Response page : client.listObjectsV2Paginator(request ->
           request.bucket(location.bucket()).prefix(location.prefix()).delimiter(FOLDER_END))) {
         page.commonPrefixes()
@@ -71,24 +50,24 @@ final class S3Storage implements FileStorage {
 
   @Override
   public FileStorage folder(String name) {
-    return new S3Storage(client, location.folder(name));
+    return new S3Storage(requests, location.folder(name));
   }
 
   @Override
   public InputStream read(String name) {
-    return new S3Input(client, location, name);
+    return new S3Input(requests, location, name);
   }
 
   @Override
   public NewFile create(String name) {
-    return new S3Upload(client, location, name);
+    return new S3Upload(requests, location, name);
   }
 
   @Override
   public void put(String name, byte[] content) {
-    request(
+    requests.send(
         "write " + path(name),
-        () -> client.putObject(
+        client -> client.putObject(
             request -> request
                 .bucket(location.bucket())
                 .key(location.key(name))
@@ -107,9 +86,9 @@ final class S3Storage implements FileStorage {
 
   @Override
   public void deleteAll() {
-    List<String> keys = request(
+    List<String> keys = requests.send(
         "list " + this,
-        () -> client
+        client -> client
             .listObjectsV2Paginator(
                 request -> request.bucket(location.bucket()).prefix(location.prefix()))
             .contents()
@@ -122,29 +101,25 @@ final class S3Storage implements FileStorage {
 
   private void deleteObject(String key) {
     // One by one: not every server can delete several at once.
-    request(
-        "delete s3://" + location.bucket() + FOLDER_END + key,
-        () -> client.deleteObject(request -> request.bucket(location.bucket()).key(key)));
+    requests.send(
+        "delete s3://" + location.bucket() + FOLDER_END + key, client -> delete(client, key));
+  }
+
+  private boolean delete(S3Client client, String key) {
+    try {
+      client.deleteObject(request -> request.bucket(location.bucket()).key(key));
+      return true;
+    } catch (SdkException e) {
+      if (S3Errors.isMissing(e)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   @Override
   public void sync() {
     // An object is durable when its upload returns.
-  }
-
-  @Override
-  public void removeUnfinished() {
-    List<MultipartUpload> uploads = request(
-        "list unfinished uploads to " + this,
-        () -> client
-            .listMultipartUploadsPaginator(
-                request -> request.bucket(location.bucket()).prefix(location.prefix()))
-            .uploads()
-            .stream()
-            .toList());
-    for (MultipartUpload upload : uploads) {
-      S3Upload.abort(client, location, upload.key(), upload.uploadId());
-    }
   }
 
   @Override
@@ -154,27 +129,31 @@ final class S3Storage implements FileStorage {
     return new WriterLock() {
       @Override
       public void check() {
-        if (!isMine()) {
+        if (!requests.send("read " + path(name), this::isMine)) {
           throw new LockLostException(
               "another process has taken over the archive " + S3Storage.this + ": this one stops");
         }
       }
 
-      private boolean isMine() {
-        try (InputStream in = read(name)) {
-          return new String(in.readAllBytes(), StandardCharsets.UTF_8).equals(token);
-        } catch (StorageException.Missing e) {
-          return false;
-        } catch (IOException e) {
-          throw new StorageException("cannot read " + path(name) + ": " + e.getMessage(), e);
+      private boolean isMine(S3Client client) {
+        try {
+          return client
+              .getObjectAsBytes(
+                  request -> request.bucket(location.bucket()).key(location.key(name)))
+              .asString(StandardCharsets.ISO_8859_1)
+              .equals(token);
+        } catch (SdkException e) {
+          if (S3Errors.isMissing(e)) {
+            return false;
+          }
+          throw e;
         }
       }
 
       @Override
       public void close() {
-        if (isMine()) {
-          deleteObject(location.key(name));
-        }
+        requests.cleanUp(
+            "delete " + path(name), client -> isMine(client) && delete(client, location.key(name)));
       }
     };
   }

@@ -19,7 +19,7 @@ final class S3Upload implements FileStorage.NewFile {
    */
   static final int PART_BYTES = 8 << 20;
 
-  private final S3Client client;
+  private final S3Requests requests;
   private final S3Location location;
   private final String key;
   private final String path;
@@ -28,8 +28,8 @@ final class S3Upload implements FileStorage.NewFile {
   private int filled;
   private @Nullable String uploadId;
 
-  S3Upload(S3Client client, S3Location location, String name) {
-    this.client = client;
+  S3Upload(S3Requests requests, S3Location location, String name) {
+    this.requests = requests;
     this.location = location;
     this.key = location.key(name);
     this.path = location + "/" + name;
@@ -68,10 +68,9 @@ final class S3Upload implements FileStorage.NewFile {
   private void sendPart() {
     String upload = uploadId;
     if (upload == null) {
-      upload = S3Storage.request(
+      upload = requests.send(
           "write " + path,
-          location,
-          () -> client
+          client -> client
               .createMultipartUpload(
                   request -> request.bucket(location.bucket()).key(key))
               .uploadId());
@@ -79,10 +78,9 @@ final class S3Upload implements FileStorage.NewFile {
     }
     String id = upload;
     int number = parts.size() + 1;
-    String tag = S3Storage.request(
+    String tag = requests.send(
         "write " + path,
-        location,
-        () -> client
+        client -> client
             .uploadPart(
                 request -> request
                     .bucket(location.bucket())
@@ -99,44 +97,48 @@ final class S3Upload implements FileStorage.NewFile {
 
   @Override
   public void finish() {
-    if (exists()) {
+    if (requests.send("write " + path, this::exists)) {
       throw new StorageException(
           "cannot write " + path + ": it already exists; another process writes to the same place");
     }
     if (uploadId == null) {
-      S3Storage.request(
+      requests.send(
           "write " + path,
-          location,
-          () -> client.putObject(
+          client -> client.putObject(
               request -> request.bucket(location.bucket()).key(key).contentMD5(md5()), body()));
       return;
     }
     sendPart();
-    String id = uploadId;
+    requests.send("write " + path, this::complete);
+    uploadId = null;
+  }
+
+  private boolean complete(S3Client client) {
     try {
       client.completeMultipartUpload(request -> request
           .bucket(location.bucket())
           .key(key)
-          .uploadId(id)
+          .uploadId(uploadId)
           .multipartUpload(all -> all.parts(parts)));
     } catch (SdkException e) {
-      // The first attempt may have succeeded although its response was lost.
-      if (!exists()) {
-        throw S3Errors.of("write " + path, location, e);
+      // An earlier attempt may have succeeded although its response was lost.
+      if (!exists(client)) {
+        throw e;
       }
     }
-    uploadId = null;
+    return true;
   }
 
-  private boolean exists() {
+  /** Uses GET, because the response to HEAD has no body that tells S3's 404 from a proxy's. */
+  private boolean exists(S3Client client) {
     try {
-      S3Storage.request(
-          "write " + path,
-          location,
-          () -> client.headObject(request -> request.bucket(location.bucket()).key(key)));
+      client.getObject(request -> request.bucket(location.bucket()).key(key)).abort();
       return true;
-    } catch (StorageException.Missing e) {
-      return false;
+    } catch (SdkException e) {
+      if (S3Errors.isMissing(e)) {
+        return false;
+      }
+      throw e;
     }
   }
 
@@ -145,19 +147,20 @@ final class S3Upload implements FileStorage.NewFile {
     String id = uploadId;
     uploadId = null;
     if (id != null) {
-      abort(client, location, key, id);
+      requests.cleanUp("remove an unfinished upload of " + path, client -> abort(client, id));
     }
   }
 
-  static void abort(S3Client client, S3Location location, String key, String uploadId) {
+  private boolean abort(S3Client client, String id) {
     try {
-      S3Storage.request(
-          "remove an unfinished upload of " + key,
-          location,
-          () -> client.abortMultipartUpload(
-              request -> request.bucket(location.bucket()).key(key).uploadId(uploadId)));
-    } catch (StorageException.Missing e) {
-      // It was aborted before.
+      client.abortMultipartUpload(
+          request -> request.bucket(location.bucket()).key(key).uploadId(id));
+      return true;
+    } catch (SdkException e) {
+      if (S3Errors.isUploadGone(e)) {
+        return false;
+      }
+      throw e;
     }
   }
 }

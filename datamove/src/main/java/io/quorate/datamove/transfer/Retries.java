@@ -4,7 +4,6 @@ import io.quorate.api.Internal;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.Outage;
 import io.quorate.concurrent.Futures;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,8 +18,6 @@ import java.util.function.Supplier;
  */
 @Internal
 public final class Retries {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
-
   private final Consumer<String> progress;
 
   /**
@@ -59,7 +56,7 @@ public final class Retries {
 
   /** Same as {@link #join}, for a step that blocks and has a result. */
   public <T> T call(Supplier<T> step) {
-    Outage outage = new Outage(LIMIT);
+    Outage outage = new Outage(Outage.COPY_LIMIT);
     try {
       while (!Thread.interrupted()) {
         try {

@@ -3,6 +3,7 @@ package io.quorate.datamove.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.datamove.storage.FileStorage.Entry;
 import io.quorate.datamove.storage.FileStorage.NewFile;
@@ -20,13 +21,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** What backups and archives need of a storage, in a directory and on an S3 server. */
 class FileStorageTest {
@@ -157,17 +165,72 @@ class FileStorageTest {
     assertThat(storage.list()).isEmpty();
   }
 
-  /** A process that is killed cannot abort its upload. */
+  /** A proxy responds with a plain 404 while it has no route to the server. */
   @Test
-  void partsOfAKilledUploadAreRemoved() throws Exception {
-    FileStorage storage = Kind.S3.open("killed");
-    NewFile killed = storage.create("file");
-    killed.write(bytes(LARGE));
-    assertThat(storage.list()).isEmpty();
-    storage.removeUnfinished();
-    assertThatThrownBy(killed::finish).isInstanceOf(StorageException.class);
-    write(storage, "file", bytes(10));
-    assertThat(read(storage, "file")).isEqualTo(bytes(10));
+  void everyRequestOutlastsAProxyWithoutARoute() throws Exception {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Set<String> refused = ConcurrentHashMap.newKeySet();
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    AtomicInteger requests = new AtomicInteger();
+    proxy.createContext("/", call -> {
+      call.getRequestBody().readAllBytes();
+      String path = call.getRequestURI().getPath();
+      String method = call.getRequestMethod();
+      if (requests.incrementAndGet() % 2 == 1) {
+        refused.add(method);
+        respond(call, 404, "404 page not found");
+      } else if (method.equals("GET") && path.endsWith("/absent")) {
+        respond(call, 404, "<Error><Code>NoSuchKey</Code></Error>");
+      } else if (path.endsWith("/present")) {
+        respond(call, 200, "content");
+      } else {
+        respond(
+            call,
+            200,
+            "<Result><UploadId>1</UploadId><Contents><Key>here/present</Key><Size>7</Size></Contents></Result>");
+      }
+    });
+    proxy.start();
+    try {
+      FileStorage storage = at("http://127.0.0.1:" + proxy.getAddress().getPort(), lines::add);
+      assertThat(read(storage, "present")).asString().isEqualTo("content");
+      assertThat(storage.list()).containsExactly(new Entry("present", false, 7));
+      assertThatThrownBy(() -> read(storage, "absent"))
+          .isInstanceOf(StorageException.Missing.class);
+      assertThatThrownBy(() -> write(storage, "present", bytes(1)))
+          .hasMessageContaining("already exists");
+      write(storage, "absent", bytes(1));
+      storage.delete("absent");
+      assertThat(refused).containsExactlyInAnyOrder("GET", "PUT", "DELETE");
+      assertThat(lines)
+          .hasSize(requests.get() / 2)
+          .allMatch(line -> line.startsWith("waiting for the storage: cannot "));
+    } finally {
+      proxy.stop(0);
+    }
+  }
+
+  private static void respond(HttpExchange call, int status, String body) throws IOException {
+    call.sendResponseHeaders(status, body.length());
+    call.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+    call.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "404,,true", "404,NotFound,true", "404,NoSuchKey,false", "404,NoSuchBucket,false",
+    "502,,true", "503,SlowDown,true", "400,RequestTimeout,true", "403,AccessDenied,false",
+    "501,NotImplemented,false", "507,,false"
+  })
+  void onlyAnOutageIsWaitedOut(int status, String code, boolean temporary) {
+    AwsServiceException failure = AwsServiceException.builder()
+        .statusCode(status)
+        .awsErrorDetails(AwsErrorDetails.builder().errorCode(code).build())
+        .build();
+    assertThat(S3Errors.isTemporary(failure)).isEqualTo(temporary);
+    assertThat(S3Errors.of("read", "b", failure) instanceof StorageException.Missing)
+        .isEqualTo("NoSuchKey".equals(code));
   }
 
   @Test
@@ -206,8 +269,12 @@ class FileStorageTest {
   }
 
   private static FileStorage at(String endpoint) {
+    return at(endpoint, line -> {});
+  }
+
+  private static FileStorage at(String endpoint, Consumer<String> lines) {
     return new S3Settings(Optional.of(URI.create(endpoint)), Optional.empty(), false)
-        .open(S3Location.parse("s3://nothing/here"));
+        .open(S3Location.parse("s3://nothing/here"), lines);
   }
 
   @Test

@@ -127,11 +127,6 @@ public final class LimitedStorage implements AppendableStorage {
   }
 
   @Override
-  public void removeUnfinished() {
-    files.removeUnfinished();
-  }
-
-  @Override
   public WriterLock lock(String name) {
     return files.lock(name);
   }

@@ -92,11 +92,6 @@ public final class MemoryStorage implements FileStorage {
   }
 
   @Override
-  public void removeUnfinished() {
-    // Unfinished files do not exist.
-  }
-
-  @Override
   public WriterLock lock(String name) {
     throw new UnsupportedOperationException(name);
   }

@@ -133,7 +133,7 @@ class S3RequestsTest {
     } else if (call.getRequestMethod().equals("POST")) {
       send(call, 200, "<Result><UploadId>1</UploadId></Result>");
     } else {
-      send(call, 404, "");
+      send(call, 404, "<Error><Code>NoSuchKey</Code></Error>");
     }
   }
 
