@@ -48,7 +48,6 @@ class ServerSettingsTest {
 
     assertThat(config.dataDir()).hasFileName("one.etcd");
     assertThat(config.cluster().initial()).isEqualTo(Map.of(1L, "localhost:2380"));
-    assertThat(config.cluster().sharesKey()).isFalse();
     assertThat(warnings).isEmpty();
   }
 
@@ -147,7 +146,6 @@ class ServerSettingsTest {
             .allowedCommonNames(List.of("a", "b"))
             .checksAddress(true)
             .build());
-    assertThat(config.cluster().sharesKey()).isTrue();
     assertThat(store(config).addresses().advertisedClient()).contains(new HostPort("a", 2379));
     assertThat(store(config).watchProgress()).hasSeconds(5);
     assertThat(store(config).raft().heartbeat()).hasMillis(50);

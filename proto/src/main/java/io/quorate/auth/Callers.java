@@ -179,7 +179,7 @@ public final class Callers {
 
   /**
    * A process asks for the members of PD before it has the key. The response does not depend on the
-   * caller.
+   * caller. While the key is provisional, the other processes have none.
    */
   private static <Q, A> ServerCall.Listener<Q> start(
       ClusterKey key,
@@ -188,6 +188,7 @@ public final class Callers {
       Metadata headers,
       ServerCallHandler<Q, A> next) {
     if (!caller.isSystem()
+        && !ProvisionalKey.isUnconfirmed(key)
         && !ConnectionAccess.of(call.getAttributes()).isClient()
         && !call.getMethodDescriptor().getFullMethodName().equals(MEMBERS)
         && !isRelayed(key, headers)) {

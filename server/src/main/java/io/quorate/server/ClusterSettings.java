@@ -19,8 +19,6 @@ import java.util.stream.Stream;
  * @param join further addresses of an existing cluster
  * @param existing whether the cluster is declared to exist
  * @param addPlacement whether this server adds a PD member whenever it has none
- * @param sharesKey whether the cluster key is generated, and passed to servers with a peer
- *     certificate
  * @param rebuild name of a rebuild of PD's data; empty if there is none
  */
 public record ClusterSettings(
@@ -30,7 +28,6 @@ public record ClusterSettings(
     List<String> join,
     boolean existing,
     boolean addPlacement,
-    boolean sharesKey,
     String rebuild) {
   /** etcd's default of {@code --initial-cluster-token}. */
   public static final String DEFAULT_TOKEN = "etcd-cluster";
@@ -96,6 +93,6 @@ public record ClusterSettings(
 
   /** Returns what all servers that create a cluster must agree on. */
   String fingerprint() {
-    return "members=" + initial + " token=" + token + " generated-key=" + sharesKey;
+    return "members=" + initial + " token=" + token;
   }
 }

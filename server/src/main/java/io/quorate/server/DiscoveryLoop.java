@@ -77,8 +77,6 @@ final class DiscoveryLoop {
       guard.onListening(() -> self.ping(config.cluster().self()));
       start = await(queries);
     }
-    // The port is closed: no server may see this one as a member without its key.
-    directory.writeKey(start.key());
     directory.write(start.identity());
   }
 

@@ -22,24 +22,18 @@ final class DiscoveryService extends ServerDiscoveryGrpc.ServerDiscoveryImplBase
   private static final int CALL_BACKS_MAX = 8;
 
   private final ServerStart start;
-  private final String key;
   private final Optional<Function<String, ManagedChannel>> channels;
   private final Semaphore callBacks = new Semaphore(CALL_BACKS_MAX);
 
-  /**
-   * @param key the generated cluster key, if this port may share it; otherwise empty
-   * @param channels opens a channel to a peer address; empty before the server has a cluster
-   */
-  DiscoveryService(
-      ServerStart start, String key, Optional<Function<String, ManagedChannel>> channels) {
+  /** @param channels opens a channel to a peer address; empty before the server has a cluster */
+  DiscoveryService(ServerStart start, Optional<Function<String, ManagedChannel>> channels) {
     this.start = start;
-    this.key = key;
     this.channels = channels;
   }
 
   @Override
   public void describe(DescribeServerRequest request, StreamObserver<ServerDescription> out) {
-    out.onNext(start.describe().toBuilder().setClusterKey(key).build());
+    out.onNext(start.describe());
     out.onCompleted();
   }
 

@@ -2,7 +2,6 @@ package io.quorate.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.file.DurableFile;
 import io.quorate.file.FileStatus;
 import io.quorate.file.OwnerOnly;
 import io.quorate.placement.node.member.MemberIdentityStore;
@@ -26,8 +25,6 @@ import java.util.stream.Stream;
  * where noted. Thread-safe.
  */
 public final class ServerDirectory implements AutoCloseable {
-  private static final String KEY_FILE = "cluster-key";
-
   private final Path root;
   private final DataDirectory own;
   private volatile ServerIdentity identity;
@@ -56,6 +53,15 @@ public final class ServerDirectory implements AutoCloseable {
   /** Returns the directory of the server's own files. */
   static Path own(Path root) {
     return root.resolve("server");
+  }
+
+  /** Returns the file of the cluster key that a server has generated, if it exists. */
+  public static Optional<Path> generatedKey(Path root) {
+    return Optional.of(keyFile(root)).filter(FileStatus::exists);
+  }
+
+  static Path keyFile(Path root) {
+    return own(root).resolve("cluster-key");
   }
 
   /** Creates the directory if it is missing. Changes nothing in that of another program. */
@@ -173,32 +179,6 @@ public final class ServerDirectory implements AutoCloseable {
   boolean hasPlacementData() {
     try {
       return MemberIdentityStore.exists(placement());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  Path keyFile() {
-    return own.path().resolve(KEY_FILE);
-  }
-
-  /** Returns the generated cluster key; empty if there is none. */
-  String key() {
-    try {
-      return FileStatus.exists(keyFile()) ? Files.readString(keyFile()).strip() : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Stores the generated cluster key, or removes it if it is empty. Only the owner can read it. */
-  void writeKey(String key) {
-    try {
-      if (key.isEmpty()) {
-        Files.deleteIfExists(keyFile());
-        return;
-      }
-      DurableFile.replace(keyFile(), (key + "\n").getBytes(UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -42,7 +42,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,10 +144,7 @@ public final class ServerNode implements AutoCloseable {
     key = findKey();
     StoreConfig storeConfig = storeConfig();
     ports = new ServerPorts(storeConfig, config.clients(), config.peers(), metrics, parts);
-    discovery = new DiscoveryService(
-        start,
-        config.cluster().sharesKey() ? directory.key() : "",
-        Optional.of(ports::openToMember));
+    discovery = new DiscoveryService(start, Optional.of(ports::openToMember));
     address = reachabilityLoop();
     refuseDiverged(volume);
     serveReferral();
@@ -277,7 +273,6 @@ public final class ServerNode implements AutoCloseable {
       if (cause.notAdmitted().isPresent() && isUnused()) {
         // The directory stays usable for the cluster that the operator has meant.
         directory.write(ServerIdentity.empty(identity.incarnation(), Stage.NEW));
-        directory.writeKey("");
       }
       throw cause;
     }
@@ -350,16 +345,9 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void findCluster(ServerMember claim) {
-    SecureRandom random = new SecureRandom();
-    byte[] secret = new byte[ClusterKey.MIN_BYTES];
-    random.nextBytes(secret);
-    StartRule rule = new StartRule(
-        config.cluster(),
-        claim,
-        ServerIdentity.drawPlacementId(),
-        HexFormat.of().formatHex(secret));
+    StartRule rule = new StartRule(config.cluster(), claim, ServerIdentity.drawPlacementId());
     if (start.state() == StartState.DISCOVERING) {
-      new DiscoveryLoop(config, directory, rule, new DiscoveryService(start, "", Optional.empty()))
+      new DiscoveryLoop(config, directory, rule, new DiscoveryService(start, Optional.empty()))
           .run();
       start.onDiscovered();
     }
@@ -404,17 +392,17 @@ public final class ServerNode implements AutoCloseable {
    * A single server without a key receives a provisional one, so that it can enable authentication.
    */
   private Optional<ClusterKey> findKey() {
-    Optional<ClusterKey> configured = config.store().key();
-    if (configured.isPresent()) {
-      return configured;
-    }
-    if (!directory.key().isEmpty()) {
-      return Optional.of(ClusterKey.read(directory.keyFile()));
+    Optional<ClusterKey> known = config
+        .store()
+        .key()
+        .or(() -> ServerDirectory.generatedKey(config.dataDir()).map(ClusterKey::read));
+    if (known.isPresent()) {
+      return known;
     }
     return directory.identity().placement() != Placement.NONE
             && members().size() == 1
             && config.cluster().rebuild().isEmpty()
-        ? Optional.of(ProvisionalKey.generate(directory.keyFile()))
+        ? Optional.of(ProvisionalKey.generate(ServerDirectory.keyFile(config.dataDir())))
         : Optional.empty();
   }
 

@@ -362,7 +362,7 @@ final class ServerStart {
     return claim.build();
   }
 
-  /** Returns what other servers learn of this one, except for the cluster key. */
+  /** Returns what other servers learn of this one. */
   ServerDescription describe() {
     ServerIdentity identity = volume.identity();
     ServerDescription.Builder description = ServerDescription.newBuilder()

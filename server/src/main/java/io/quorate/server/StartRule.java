@@ -30,9 +30,8 @@ import java.util.stream.Stream;
  *
  * @param claim of this server, without its directories
  * @param newId for a PD member that this server adds
- * @param newKey for a cluster that this server creates
  */
-record StartRule(ClusterSettings settings, ServerMember claim, long newId, String newKey) {
+record StartRule(ClusterSettings settings, ServerMember claim, long newId) {
   /**
    * What one round of requests has found.
    *
@@ -55,26 +54,20 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
      */
     record Wait(Stage stage, String reason) implements Step {}
 
-    /** Starts with this identity. The key is empty if the cluster has no generated one */
-    record Start(ServerIdentity identity, String key) implements Step {}
+    /** Starts with this identity. */
+    record Start(ServerIdentity identity) implements Step {}
 
     /** Stops, and leaves the directory without a cluster. */
     record Refuse(AdmissionRule.Refusal cause) implements Step {}
   }
 
   Step discover(ServerIdentity own, Findings found) {
-    Optional<ServerDescription> member = found.servers().values().stream()
-        .filter(server -> server.getStage() == Stage.MEMBER)
-        .max(Comparator.comparing(
-                (ServerDescription server) -> server.getFoundersList().contains(own.incarnation()))
-            .thenComparing(ServerDescription::getClusterKey));
-    String key = member
-        .filter(server -> settings.sharesKey())
-        .map(ServerDescription::getClusterKey)
-        .orElse("");
-    List<Long> founders = member.map(ServerDescription::getFoundersList).orElse(List.of());
-    if (founders.contains(own.incarnation()) && settings.isListed()) {
-      return new Step.Start(own.inNewGroup(settings, founders), key);
+    Optional<List<Long>> founders = members(found)
+        .map(ServerDescription::getFoundersList)
+        .filter(incarnations -> incarnations.contains(own.incarnation()))
+        .findFirst();
+    if (founders.isPresent() && settings.isListed()) {
+      return new Step.Start(own.inNewGroup(settings, founders.get()));
     }
     if (own.stage() == Stage.NEW && settings.mayCreateCluster() && !showsCluster(found)) {
       return create(own, found);
@@ -82,21 +75,13 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
     if (hasOtherToken(found)) {
       return new Step.Refuse(AdmissionRule.Refusal.OTHER_TOKEN);
     }
-    boolean knowsKey = member.isPresent() || !settings.sharesKey();
     if (!settings.rebuild().isEmpty()) {
-      return knowsKey
-          ? new Step.Start(own.inNewGroup(settings, List.of()), key)
-          : new Step.Wait(
-              Stage.JOINING,
-              "no server with the cluster key responds: start one, or set --cluster-key");
+      return new Step.Start(own.inNewGroup(settings, List.of()));
     }
     return found.placement().stream()
         .filter(group -> group.getLeaderId() != 0)
         .max(Comparator.comparingLong(MembersResponse::getTerm))
-        .filter(group -> knowsKey
-            || group.getMembersList().stream()
-                .allMatch(each -> each.getPeerAddress().isEmpty()))
-        .<Step>map(group -> new Step.Start(join(own, group, table(found)), key))
+        .<Step>map(group -> new Step.Start(join(own, group, table(found))))
         .orElseGet(
             () -> new Step.Wait(
                 showsCluster(found) ? Stage.JOINING : own.stage(),
@@ -154,7 +139,7 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId, Strin
       founders.add(other.getIncarnation());
     }
     return settings.idIn(settings.initial()) == 1 && found.listened()
-        ? new Step.Start(own.inNewGroup(settings, founders), settings.sharesKey() ? newKey : "")
+        ? new Step.Start(own.inNewGroup(settings, founders))
         : new Step.Wait(
             Stage.NEW, "the first server listens for an existing cluster before it creates one");
   }

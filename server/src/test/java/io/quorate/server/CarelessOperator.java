@@ -95,7 +95,7 @@ final class CarelessOperator {
     listed.forEach(each -> initial.put(initial.size() + 1L, each));
     return new CommandLine(
         address.substring(0, 1),
-        new ClusterSettings(address, initial, token, List.of(), existing, false, false, ""));
+        new ClusterSettings(address, initial, token, List.of(), existing, false, ""));
   }
 
   private CommandLine newLine(String address) {
@@ -106,7 +106,7 @@ final class CarelessOperator {
       case 0 ->
         new CommandLine(
             address.substring(0, 1),
-            new ClusterSettings(address, Map.of(), token, List.of(other), false, false, false, ""));
+            new ClusterSettings(address, Map.of(), token, List.of(other), false, false, ""));
       case 1 -> line(address, List.of(other, address), token, random.nextBoolean());
       default -> line(address, ADDRESSES, token, /* existing= */ true);
     };

@@ -108,7 +108,7 @@ final class Disasters {
     rebuild = "rebuild-" + cluster.nextNumber();
     for (String address : survivors) {
       SimDisk disk = disk(address);
-      disk.identity = new StartRule(settings(address), ServerMember.getDefaultInstance(), 0, "")
+      disk.identity = new StartRule(settings(address), ServerMember.getDefaultInstance(), 0)
           .resume(disk.identity, /* lacksPlacementData= */ false);
       disk.seat = 0;
       disk.term = 0;
@@ -358,7 +358,7 @@ final class Disasters {
   private ClusterSettings settings(String address) {
     boolean isNew = disks.containsKey(address) && disk(address).store == 0;
     return new ClusterSettings(
-        address, group, SimCluster.TOKEN, List.of(), false, false, false, isNew ? "" : rebuild);
+        address, group, SimCluster.TOKEN, List.of(), false, false, isNew ? "" : rebuild);
   }
 
   private CommandLine line(String address) {

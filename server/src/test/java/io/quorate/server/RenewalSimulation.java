@@ -121,8 +121,7 @@ class RenewalSimulation {
       return new Machine(
           new CommandLine(
               address,
-              new ClusterSettings(
-                  address, initial, SimCluster.TOKEN, join, false, false, false, "")),
+              new ClusterSettings(address, initial, SimCluster.TOKEN, join, false, false, "")),
           new SimDisk(cluster.nextNumber()));
     }
 

@@ -62,7 +62,7 @@ final class SimStarts {
       ServerIdentity own = server.start.locatedIdentity();
       // A crash may have left an invited PD without data.
       server.disk.identity = own.placement() == Placement.INVITED
-          ? new StartRule(server.line.settings(), server.attributes, cluster.nextNumber(), "")
+          ? new StartRule(server.line.settings(), server.attributes, cluster.nextNumber())
               .resume(own, /* lacksPlacementData= */ server.disk.seat != own.placementId())
           : own;
       start(server);
@@ -97,7 +97,7 @@ final class SimStarts {
     long newId = cluster.nextNumber();
     // The operator creates no second cluster: only the first start of all servers waits long
     // enough.
-    StartRule.Step step = new StartRule(settings, claim, newId, "")
+    StartRule.Step step = new StartRule(settings, claim, newId)
         .discover(
             server.disk.identity,
             new StartRule.Findings(

@@ -24,7 +24,6 @@ class StartRuleTest {
   private static final ServerDescription MEMBER = ServerDescription.newBuilder()
       .setStage(Stage.MEMBER)
       .addAllFounders(List.of(1L, 2L, 3L))
-      .setClusterKey("old")
       .build();
 
   private final StartRule first = rule("a:1", THREE);
@@ -46,13 +45,11 @@ class StartRuleTest {
         List.of(),
         set.contains("existing"),
         set.contains("add"),
-        true,
         set.contains("rebuild") ? "r1" : "");
     return new StartRule(
         settings,
         settings.claim(ServerMember.newBuilder().addPeerUrls("http://" + self).build()),
-        DRAWN,
-        "new");
+        DRAWN);
   }
 
   private static Findings found(Map<String, ServerDescription> servers) {
@@ -75,17 +72,15 @@ class StartRuleTest {
 
   @Test
   void firstServerCreatesTheClusterAndTheOthersFollow() {
-    assertThat(first.discover(EMPTY, found(allNew))).isEqualTo(new Step.Start(founder, "new"));
+    assertThat(first.discover(EMPTY, found(allNew))).isEqualTo(new Step.Start(founder));
     StartRule second = rule("b:1", THREE);
     assertWaits(second.discover(EMPTY, found(Map.of("a:1", fresh, "c:1", fresh))), Stage.NEW);
 
     // The calls of the first server's PD may have arrived before its description.
     ServerIdentity called = ServerIdentity.empty(2, Stage.JOINING);
     assertThat(second.discover(called, found(Map.of("a:1", MEMBER))))
-        .isEqualTo(new Step.Start(
-            new ServerIdentity(
-                2, Stage.MEMBER, List.of(1L, 2L, 3L), THREE, Placement.INITIAL, 2, ""),
-            "old"));
+        .isEqualTo(new Step.Start(new ServerIdentity(
+            2, Stage.MEMBER, List.of(1L, 2L, 3L), THREE, Placement.INITIAL, 2, "")));
   }
 
   @Test
@@ -117,11 +112,10 @@ class StartRuleTest {
   }
 
   @Test
-  void lostDiskGetsAnotherPlacementIdAndWaitsForTheKey() {
-    assertWaits(first.discover(EMPTY, running(Map.of(), THREE)), Stage.JOINING);
+  void lostDiskGetsAnotherPlacementId() {
     assertThat(first.discover(EMPTY, running(Map.of("b:1", MEMBER), THREE)))
-        .isEqualTo(new Step.Start(
-            EMPTY.withMembers(THREE).withPlacement(Placement.CANDIDATE, DRAWN), "old"));
+        .isEqualTo(
+            new Step.Start(EMPTY.withMembers(THREE).withPlacement(Placement.CANDIDATE, DRAWN)));
   }
 
   @Test
@@ -131,9 +125,9 @@ class StartRuleTest {
     ServerIdentity store = EMPTY.withMembers(two);
     ServerIdentity candidate = store.withPlacement(Placement.CANDIDATE, DRAWN);
 
-    assertThat(first.discover(EMPTY, cluster)).isEqualTo(new Step.Start(store, "old"));
+    assertThat(first.discover(EMPTY, cluster)).isEqualTo(new Step.Start(store));
     assertThat(rule("a:1", THREE, "existing").discover(EMPTY, cluster))
-        .isEqualTo(new Step.Start(candidate, "old"));
+        .isEqualTo(new Step.Start(candidate));
     assertThat(rule("a:1", THREE, "existing").resume(store, true)).isEqualTo(store);
     assertThat(rule("a:1", THREE, "add").resume(store, true)).isEqualTo(candidate);
   }

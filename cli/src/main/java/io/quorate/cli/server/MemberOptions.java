@@ -234,11 +234,7 @@ final class MemberOptions {
     return members;
   }
 
-  /**
-   * @param sharesKey whether the cluster key is generated, and passed to servers with a peer
-   *     certificate
-   */
-  ClusterSettings cluster(boolean sharesKey) {
+  ClusterSettings cluster() {
     if (!state.equals("new") && !state.equals("existing")) {
       throw new IllegalArgumentException(
           "--initial-cluster-state must be new or existing, not '" + state + "'");
@@ -262,7 +258,6 @@ final class MemberOptions {
         contacts.stream().map(url -> url.address().toString()).toList(),
         state.equals("existing"),
         addPlacement,
-        sharesKey,
         rebuild);
   }
 }

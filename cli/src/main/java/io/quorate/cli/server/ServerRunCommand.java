@@ -83,10 +83,6 @@ public final class ServerRunCommand implements Callable<Integer> {
   public Integer call() {
     server.tls().apply();
     ServerConfig config = config();
-    if (config.cluster().sharesKey() && server.tls().admitsClientsAsPeers()) {
-      LOG.warn(
-          "clients and servers have the same authority, so a client can join as a server and bypass users and roles: set --peer-cert-allowed-cn or --cluster-key to prevent it");
-    }
     config.peers().get(0).tls().flatMap(ListenerTls::refusalOfOwnCertificate).ifPresent(reason -> {
       throw new IllegalArgumentException(
           "a server connects to its own peer port, which refuses --peer-cert-file (" + reason
@@ -126,8 +122,7 @@ public final class ServerRunCommand implements Callable<Integer> {
   /** Returns the configuration from the command line and the file. */
   public ServerConfig config() {
     ServerTlsOptions tls = server.tls();
-    if (member.peerUrls().get(0).tls()) {
-      // The servers generate a key unless they have one.
+    if (ServerDirectory.generatedKey(raft.dataDir()).isPresent()) {
       tls.setKeyed();
     }
     List<ListenAddress> clients = clientAddresses();
@@ -142,8 +137,7 @@ public final class ServerRunCommand implements Callable<Integer> {
         clients.stream().flatMap(each -> each.tls().stream()).findFirst(),
         peerTls,
         peerTls.flatMap(port -> tls.outbound()));
-    ClusterSettings cluster =
-        member.cluster(peerTls.isPresent() && server.key().file().isEmpty());
+    ClusterSettings cluster = member.cluster();
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
     ServerDatabases databases = ServerDatabases.divide(raft.database(budget));
     Function<Path, PlacementConfig> placements = directory -> placement

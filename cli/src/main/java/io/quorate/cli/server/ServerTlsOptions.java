@@ -247,14 +247,6 @@ final class ServerTlsOptions {
     return names(peerAllowedNames);
   }
 
-  /**
-   * Returns whether the peer port accepts certificates of clients. Reads the files of authorities.
-   */
-  boolean admitsClientsAsPeers() {
-    return !restrictsPeerNames()
-        && clients().filter(ListenerTls::sharesAuthority).isPresent();
-  }
-
   /** Returns the warning about options that look more permissive than they are. */
   private Optional<String> warning() {
     return Boolean.FALSE.equals(clientCertAuth) && demandsCertificates()

@@ -61,6 +61,7 @@ class ServersIT {
       --advertise-client-urls=https://CLIENT
       --cert-file=DIR/clients/server.pem
       --client-cert-auth=true
+      --cluster-key=DIR/cluster-key
       --data-dir=DIR/NAME
       --experimental-initial-corrupt-check=true
       --experimental-watch-progress-notify-interval=5s
@@ -78,6 +79,8 @@ class ServersIT {
       --snapshot-count=10000
       --trusted-ca-file=DIR/clients/ca.pem
       """;
+
+  private static final String KEY = "0123456789abcdef".repeat(4);
 
   private enum Port {
     CLIENT,
@@ -104,25 +107,28 @@ class ServersIT {
     clients.sign("server");
     clients.sign("root");
     new TestAuthority(directory.resolve("peers")).sign("peer");
+    Files.writeString(directory.resolve("cluster-key"), KEY);
     String three = IntStream.rangeClosed(1, 3)
         .mapToObj(server -> "m" + server + "=https://" + address(server, Port.PEER))
         .collect(Collectors.joining(",", "--initial-cluster=", ""));
 
     start(1, flags(1, three), Map.of());
     start(2, flags(2, three), Map.of());
-    start(3, List.of(), asVariables(flags(3, three)));
+    start(
+        3,
+        List.of("--cluster-key=" + directory.resolve("cluster-key")),
+        asVariables(flags(3, three)));
     awaitReady(1, 2, 3);
     assertThat(logs())
         .contains("--snapshot-count has no effect", "ETCD_SNAPSHOT_COUNT has no effect");
     assertThat(page(1, "/livez")).contains("true");
     assertThat(page(1, "/metrics")).contains("quorate_raft_groups", "quorate_pd_raft_groups");
     awaitOutput("root", "OK", 1, "put before 1");
-    // Users need the cluster key, and no server was given one.
     awaitOutput("root", "created|already exists", 2, "user add root --no-password");
     awaitOutput("root", "granted", 2, "user grant-role root root");
     awaitOutput("root", "Authentication Enabled", 2, "auth enable");
     awaitOutput("server", "permission denied|user name|invalid auth", 3, "get before");
-    assertKeyIsOnlyForPeers();
+    assertKeyIsNotSent();
     killPlacementLeader(three);
 
     start(4, flags(4, "--join=https://" + address(2, Port.PEER)), Map.of());
@@ -182,23 +188,22 @@ class ServersIT {
                 directory.resolve(name + ".pem"), directory.resolve(name + "-key.pem")))));
   }
 
-  private String requestKey(TransportConfig transport, Port port) {
+  private String describe(TransportConfig transport, Port port) {
     try (ChannelFactory channels =
         new ChannelFactory(transport.withKeepAlive(Duration.ZERO), "test")) {
       return ServerDiscoveryGrpc.newBlockingStub(
               channels.open(Endpoint.parse(address(2, port))).channel())
           .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           .describe(DescribeServerRequest.getDefaultInstance())
-          .getClusterKey();
+          .toString();
     }
   }
 
-  private void assertKeyIsOnlyForPeers() {
-    assertThat(directory.resolve("m1/server/cluster-key"))
-        .hasContent(requestKey(tls("peers", "peers/peer"), Port.PEER));
-    assertThatThrownBy(() -> requestKey(tls("peers", "clients/root"), Port.PEER))
+  private void assertKeyIsNotSent() {
+    assertThat(describe(tls("peers", "peers/peer"), Port.PEER)).contains("m2").doesNotContain(KEY);
+    assertThatThrownBy(() -> describe(tls("peers", "clients/root"), Port.PEER))
         .isInstanceOf(StatusRuntimeException.class);
-    assertThatThrownBy(() -> requestKey(tls("clients", "clients/root"), Port.CLIENT))
+    assertThatThrownBy(() -> describe(tls("clients", "clients/root"), Port.CLIENT))
         .hasMessageContaining("UNIMPLEMENTED");
   }
 
@@ -237,6 +242,7 @@ class ServersIT {
 
   private static Map<String, String> asVariables(List<String> flags) {
     return flags.stream()
+        .filter(flag -> !flag.startsWith("--cluster-key"))
         .map(flag -> flag.substring(2).split("=", 2))
         .collect(Collectors.toMap(
             flag -> "ETCD_" + flag[0].toUpperCase(Locale.ROOT).replace('-', '_'), flag -> flag[1]));
