@@ -2,7 +2,14 @@ package io.quorate.client;
 
 import io.quorate.api.Internal;
 import io.quorate.client.kv.Restoring;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.LoopChannel;
+import io.quorate.client.transport.Unary;
+import io.quorate.model.StoreDescriptor;
 import io.quorate.namespace.InboundCopies;
+import io.quorate.proto.etcd.DefragmentRequest;
+import io.quorate.proto.etcd.MaintenanceGrpc;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,5 +46,23 @@ public final class CopyClients {
    */
   public static CompletableFuture<?> erase(QuorateClient client, List<KeyValue> kvs) {
     return new Restoring(client.regions()).erase(kvs);
+  }
+
+  /** Returns whether a client was opened for a namespace by its name, even for {@code default}. */
+  public static boolean hasNamedItsNamespace(QuorateClient client) {
+    return client.isChild();
+  }
+
+  /** Makes a store free the disk space of removed keys, as {@code etcdctl defrag} does. */
+  public static CompletableFuture<?> defragment(
+      QuorateClient operator, StoreDescriptor store, Duration timeout) {
+    LoopChannel channel = operator.rootChannels().open(Endpoint.parse(store.clientAddress()));
+    return Unary.call(
+            channel,
+            MaintenanceGrpc.getDefragmentMethod(),
+            DefragmentRequest.getDefaultInstance(),
+            timeout.toNanos(),
+            "")
+        .whenComplete((response, failure) -> channel.close());
   }
 }

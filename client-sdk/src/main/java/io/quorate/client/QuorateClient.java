@@ -235,6 +235,16 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     return parent == null ? new Namespaces(this, callbacks) : parent.namespaces();
   }
 
+  /** Returns whether another client has opened this one, as {@link #namespace} does. */
+  boolean isChild() {
+    return parent != null;
+  }
+
+  /** Returns the channels that reach {@code default}, or the namespace of the user. */
+  ChannelFactory rootChannels() {
+    return parent == null ? channels : parent.rootChannels();
+  }
+
   /** Opens a client of a namespace without blocking. */
   QuorateClient inNamespace(int id, boolean cleaner) {
     return child(id, cleaner, run);

@@ -6,7 +6,10 @@ import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.ProgressListener;
 import java.time.Duration;
 
-/** Archives every change of a cluster or a prefix view, with base backups. Not thread-safe. */
+/**
+ * Archives every change of all namespaces, also of later ones, with base backups. With the client
+ * of a tenant, of a named namespace or of a prefix view, it archives only that. Not thread-safe.
+ */
 public final class Archive {
   private final KvClient client;
   private final FileStorage target;
@@ -66,7 +69,7 @@ public final class Archive {
   }
 
   /**
-   * Continues the archive although this cluster does not descend from the one that writes it. It
+   * Ends the archive of another cluster, and continues it with this one, as after a failover. It
    * has an effect only while the given timeline is the newest. Default: 0, none.
    */
   public Archive takeOverTimeline(int timeline) {

@@ -7,8 +7,9 @@ import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.ProgressListener;
 
 /**
- * Writes all keys as of one revision, with leases, users and roles. The backup of a prefix view has
- * its keys without the prefix, their leases, and no users. Not thread-safe.
+ * Writes the keys, leases, users and roles of all namespaces, each as of one revision. With the
+ * client of a tenant or of a named namespace, it writes only that one. The backup of a prefix view
+ * has its keys without the prefix, their leases, and no users. Not thread-safe.
  */
 public final class Backup {
   private final KvClient client;
@@ -49,15 +50,15 @@ public final class Backup {
   }
 
   /**
-   * A complete backup.
+   * A complete backup. The figures are those of the client's own namespace.
    *
    * @param bytes size of all files
    */
   public record Result(long revision, long keys, long leases, long bytes, int files) {}
 
   /**
-   * Runs the backup. If it throws {@link BackupException} or an exception of the client, there is
-   * no valid backup.
+   * Runs the backup. If it throws {@link BackupException} or an exception of the client, the backup
+   * is not whole.
    */
   public Result run() {
     BackupLoop.Taken taken =

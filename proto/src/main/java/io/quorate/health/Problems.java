@@ -71,6 +71,10 @@ final class Problems {
         .getBlockingBarriersList()
         .forEach(barrier ->
             problems.addBarrier(barrier, cluster.getNamespace().getInfo().getId()));
+    cluster
+        .getSilentArchivesList()
+        .forEach(archive ->
+            problems.addArchive(archive, cluster.getNamespace().getInfo().getId()));
     return problems.found.stream()
         .sorted(Comparator.comparing(Problem::severity))
         .toList();
@@ -100,9 +104,23 @@ final class Problems {
         "space is short, and the GC barrier of '" + barrier.getOwner()
             + "' keeps the history since revision " + barrier.getRevision()
             + ": start its owner again, or release the barrier and make a new copy",
-        "quorate safepoint release '" + barrier.getName().replace("'", "'\\''") + "'"
-            + (barrier.getNamespaceId() == own ? "" : " --namespace " + barrier.getNamespace()),
+        release(barrier, own),
         /* early= */ true));
+  }
+
+  private void addArchive(BlockingBarrier heartbeat, int own) {
+    add(
+        Severity.WARNING,
+        "the " + heartbeat.getOwner()
+            + " has stopped, is behind, or cannot store the changes of namespace "
+            + heartbeat.getNamespace()
+            + ": start it or read its log. If it has ended for good, release it",
+        release(heartbeat, own));
+  }
+
+  private static String release(BlockingBarrier barrier, int own) {
+    return "quorate safepoint release '" + barrier.getName().replace("'", "'\\''") + "'"
+        + (barrier.getNamespaceId() == own ? "" : " --namespace " + barrier.getNamespace());
   }
 
   /** A rebuilt PD knows only the regions that have had a leader since. */

@@ -216,6 +216,12 @@ public final class Protocol {
   /** Name of the GC barrier that a restore holds. Restored keys do not expire while it exists. */
   public static final String RESTORE_BARRIER = "restore";
 
+  /**
+   * Revision of the barrier by which PD knows an archive. Such a heartbeat keeps no history. PD
+   * does not delete it after its time to live, but reports the archive as silent.
+   */
+  public static final long ARCHIVE_HEARTBEAT = Long.MAX_VALUE;
+
   /** Name of the GC barrier that a migration holds. */
   public static final String MIGRATION_BARRIER = "migration";
 

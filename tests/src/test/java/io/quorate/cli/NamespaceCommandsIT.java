@@ -81,8 +81,6 @@ class NamespaceCommandsIT {
     List<KeyValue> saved = keys(cluster, "shop");
     assertThat(saved).hasSize(2);
 
-    assertThat(run(cluster, false, "backup DIR/all")).contains("--all-namespaces");
-    assertThat(run(cluster, false, "archive DIR/all")).contains("--namespace");
     ok("namespace create stuck");
     try (QuorateClient stuck = cluster.client().namespace("stuck")) {
       stuck
@@ -92,7 +90,7 @@ class NamespaceCommandsIT {
           .join();
     }
     ok("namespace rename stuck busy");
-    assertThat(run(cluster, false, "backup DIR/all --all-namespaces"))
+    assertThat(run(cluster, false, "backup DIR/all"))
         .contains("left out busy: 'tenant' is filling");
     ok("namespace suspend busy");
     assertThat(ok("namespace show busy")).contains("suspended");
@@ -103,7 +101,19 @@ class NamespaceCommandsIT {
     long undone = shop.blocking().put(utf8("k"), utf8("new")).revision();
     assertThat(run(cluster, false, "restore DIR/all/shop --namespace shop"))
         .contains("already has keys");
-    ok("restore DIR/all/shop --namespace shop --replace");
+    assertThat(run(cluster, false, "restore DIR/all/shop")).contains("add --namespace shop");
+    assertThat(run(cluster, false, "restore DIR/all/shop --namespace=")).contains("is empty");
+    assertThat(run(cluster, false, "restore DIR/all/shop --namespace default"))
+        .contains("rights over all");
+    assertThat(run(cluster, false, "restore DIR/all/shop --namespace copy --replace"))
+        .contains("would drop copy");
+    assertThat(run(cluster, false, "restore DIR/all")).contains("already has namespaces");
+    ok("restore DIR/all/default --namespace of-default");
+    assertThat(keys(cluster, "of-default")).isEqualTo(keys(cluster, "default"));
+    ok("restore DIR/all --namespace shop --replace");
+    assertThat(cluster.client().snapshot().join().revision())
+        .as("own revisions need no leap")
+        .isLessThan(undone + 1_000);
     assertThat(keys(cluster, "shop")).isEqualTo(saved);
     assertThat(cluster.client().namespaces().show("shop").join().getInfo().getCompacted())
         .isGreaterThan(undone + 1);
@@ -141,14 +151,18 @@ class NamespaceCommandsIT {
                 "changes --to-files DIR/feed k",
                 "mirror --to " + mirror.pdAddresses())
             .forEach(line -> commands.execute(() -> run(source, true, line + " --all-namespaces")));
-        before = putAndAwaitArchives(source, "default-0", "early-1");
+        before = putAndAwaitArchives(source, ".", "early-1");
         eventually(
             () -> assertThat(run(mirror, true, "get k --namespace early")).contains("first"));
         run(source, true, "namespace clone early late");
         run(source, true, "namespace create unused");
+        run(source, true, "namespace create filled");
+        var unusedEmpty = putAndAwaitArchives(source, "unused-3", "filled-4");
+        run(source, true, "backup DIR/early --namespace early");
+        run(source, true, "restore DIR/early --namespace filled --bump-revision 0");
         run(source, true, "namespace drop early --confirm early");
         run(source, true, "put k second --namespace late");
-        var unused = putAndAwaitArchives(source, "default-0", "late-2");
+        var unused = putAndAwaitArchives(source, ".", "late-2", "filled-4");
         eventually(
             () -> assertThat(run(mirror, true, "get k --namespace late")).contains("second"));
         eventually(() -> assertThat(textIn("feed/late-2")).contains("second"));
@@ -159,11 +173,13 @@ class NamespaceCommandsIT {
       }
       try (EmbeddedCluster newest = EmbeddedCluster.builder().stores(1).start();
           EmbeddedCluster past = EmbeddedCluster.builder().stores(1).start()) {
-        assertThat(run(newest, true, "restore DIR/archive --all-namespaces"))
-            .contains("left out early-1", "left out unused");
+        assertThat(run(newest, true, "restore DIR/archive"))
+            .contains("the copy has the data of", "unused: restored 0 keys")
+            .doesNotContain("early");
         assertThat(keys(newest, "late")).isEqualTo(keys(source, "late"));
+        assertThat(keys(newest, "filled")).hasSize(1).isEqualTo(keys(source, "filled"));
         assertThat(run(past, true, "restore DIR/archive --all-namespaces --to-revision " + before))
-            .contains("left out late-2");
+            .doesNotContain("late");
         assertThat(run(past, true, "get k --namespace early")).contains("first");
         assertThat(run(past, true, "namespace show early")).contains("1073741824");
       }

@@ -6,6 +6,7 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.cli.option.StandardOutput;
 import io.quorate.cli.text.Units;
+import io.quorate.model.Protocol;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.ShowHistoryResponse;
 import io.quorate.proto.StoreHistory;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
@@ -109,7 +109,12 @@ public final class SafepointCommand implements Runnable {
     long held = cluster.withPlacement(pd -> PlacementChange.await(pd.history().release(name)));
     output.print(
         Map.of("revision", held),
-        out -> out.println(held == 0 ? "no such barrier" : "released revision " + held));
+        out -> out.println(
+            held == 0
+                ? "no such barrier"
+                : held == Protocol.ARCHIVE_HEARTBEAT
+                    ? "released the heartbeat"
+                    : "released revision " + held));
     return held == 0 ? ExitCode.NO : ExitCode.OK;
   }
 
@@ -172,16 +177,18 @@ public final class SafepointCommand implements Runnable {
             : Duration.ofMillis(history.getRetention()).toString())
         : Long.toString(history.getRetention());
     out.println("retention           " + history.getRetentionMode() + " " + unit);
-    history
-        .getBarriersList()
-        .forEach(barrier -> out.printf(
-            Locale.ROOT,
-            "barrier %s at %d by %s, %s old, ends in %s unless renewed%n",
-            barrier.getName(),
-            barrier.getRevision(),
-            barrier.getOwner(),
-            time.apply(age(barrier)),
-            time.apply(barrier.getLeftMs())));
+    for (HeldBarrier barrier : history.getBarriersList()) {
+      String left = time.apply(barrier.getLeftMs());
+      out.println(
+          barrier.getRevision() == Protocol.ARCHIVE_HEARTBEAT
+              ? "heartbeat " + barrier.getName() + " of the " + barrier.getOwner()
+                  + (barrier.getLeftMs() == 0
+                      ? ", silent"
+                      : ", silent in " + left + " unless renewed")
+              : "barrier " + barrier.getName() + " at " + barrier.getRevision() + " by "
+                  + barrier.getOwner() + ", " + time.apply(age(barrier)) + " old, ends in " + left
+                  + " unless renewed");
+    }
     Table table = new Table("%-6s %-12s %-10s %-10s %-12s %s")
         .row("store", "settled", "behind", "uncleaned", "removed", "lowest safe point");
     for (StoreStatus status : shown.stores()) {

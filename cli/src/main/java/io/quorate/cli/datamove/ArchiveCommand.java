@@ -3,17 +3,14 @@ package io.quorate.cli.datamove;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.client.QuorateClient;
+import io.quorate.cli.server.MetricsOptions;
+import io.quorate.cli.server.Observed;
 import io.quorate.datamove.Archive;
-import io.quorate.datamove.archive.NamespaceArchives;
 import io.quorate.datamove.storage.FileStorage;
-import io.quorate.datamove.transfer.EachNamespace;
-import io.quorate.datamove.transfer.ProgressListener;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "archive",
     description = {
-      "Archives every change of the cluster, with base backups, until interrupted. A later start continues.",
+      "Archives every change of all namespaces, also of later ones, with base backups, until interrupted. A later start continues.",
+      "With --namespace, or as a tenant, it archives only that namespace.",
       "'quorate restore DIR --to-revision REV' restores the cluster as of any archived revision."
     },
     subcommands = ArchiveCommand.Verify.class)
@@ -74,14 +72,14 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   @Option(
       names = "--all-namespaces",
-      description = "Archive every namespace, also later ones, into a folder NAME-ID.")
+      description = "Archive every namespace even if QUORATE_NAMESPACE is set.")
   private boolean all;
 
   @Option(
       names = "--take-over-timeline",
       paramLabel = "N",
       description =
-          "Continue the archive although this cluster does not descend from the one that writes its newest timeline, N. It has no effect once another timeline is the newest.")
+          "End the archive of the cluster that writes the newest timeline, N, and continue it with this one, as after a failover. It has no effect once another timeline is the newest.")
   private int takeOver;
 
   @Mixin
@@ -89,6 +87,9 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   @Mixin
   private StorageOptions storage = new StorageOptions();
+
+  @Mixin
+  private MetricsOptions metrics = new MetricsOptions();
 
   @Mixin
   private ClientOptions cluster = new ClientOptions();
@@ -102,34 +103,24 @@ public final class ArchiveCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     FileStorage target = storage.open(to);
     int parallel = transfer.parallel();
-    if (all) {
-      return cluster.forAllNamespaces(operator -> {
-        NamespaceArchives list = new NamespaceArchives(target);
-        EachNamespace archives = new EachNamespace(
-            operator,
-            err::println,
-            (namespace, client, lines) ->
-                archive(client, list.folderOf(namespace), parallel, lines).run());
-        list.run(operator, archives, takeOver, err::println);
-      });
-    }
-    return cluster.withClient(client -> {
-      cluster.requireNamespaceChosen(client, "or add --all-namespaces");
-      archive(client, target, parallel, err::println).takeOverTimeline(takeOver).run();
+    FeedLag lag = new FeedLag();
+    return cluster.withClientOrOperator(all, client -> {
+      try (Observed<AutoCloseable> served = lag.serve(metrics, "archive");
+          FeedLag.Feed feed = lag.open("", err::println)) {
+        err.println("archive " + name + " started" + served.metricsText());
+        Archive.of(client, target)
+            .name(name)
+            .baseEvery(baseEvery)
+            .keep(keep)
+            .keepHistory(keepHistory)
+            .parallel(parallel)
+            .bytesPerSecond(transfer.rate())
+            .takeOverTimeline(takeOver)
+            .listener(feed)
+            .run();
+      }
       return ExitCode.OK;
     });
-  }
-
-  private Archive archive(
-      QuorateClient client, FileStorage target, int parallel, Consumer<String> lines) {
-    return Archive.of(client, target)
-        .name(name)
-        .baseEvery(baseEvery)
-        .keep(keep)
-        .keepHistory(keepHistory)
-        .parallel(parallel)
-        .bytesPerSecond(transfer.rate())
-        .listener(ProgressListener.ofLines(lines));
   }
 
   /** {@code quorate archive verify}. */

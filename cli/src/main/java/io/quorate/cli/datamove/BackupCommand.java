@@ -1,18 +1,13 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.client.QuorateClient;
-import io.quorate.datamove.Backup;
-import io.quorate.datamove.backup.NamespaceCopies;
+import io.quorate.datamove.backup.BackupLoop;
+import io.quorate.datamove.backup.Copies;
 import io.quorate.datamove.storage.FileStorage;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Writes all keys as of one revision into a directory or an S3 bucket. The cluster remains available.",
+      "Writes all namespaces, each as of one revision, into a directory or an S3 bucket. The cluster remains available.",
+      "With --namespace, or as a tenant, it writes only that namespace. Exits with 8 if it has to leave one out.",
       "The backup is complete when manifest.json exists; it is written last."
     })
 public final class BackupCommand implements Callable<Integer> {
@@ -40,7 +36,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--all-namespaces",
       description =
-          "Back up every namespace into a folder of its name, each as of its own revision. Exits with 8 if it has to leave one out.")
+          "Back up every namespace even if QUORATE_NAMESPACE is set, and print a result for each.")
   private boolean all;
 
   @Mixin
@@ -60,36 +56,22 @@ public final class BackupCommand implements Callable<Integer> {
     int parallel = transfer.parallel();
     PrintWriter err = spec.commandLine().getErr();
     FileStorage target = storage.open(directory);
-    BiFunction<QuorateClient, FileStorage, Backup.Result> backup =
-        (client, place) -> Backup.of(client, place)
-            .parallel(parallel)
-            .bytesPerSecond(transfer.rate())
-            .listener(new TransferReport(
-                err, cluster, target + " may contain an incomplete backup: delete it"))
-            .run();
-    if (all) {
-      NamespaceCopies.Copies<Backup.Result> each =
-          cluster.withOperator(client -> new NamespaceCopies(client).backUpAll(target, backup));
+    TransferReport report =
+        new TransferReport(err, cluster, target + " may contain an incomplete backup: delete it");
+    Copies<BackupLoop.Taken> each = cluster.withClientOrOperator(
+        all, client -> new BackupLoop(client, target, parallel, transfer.rate(), report).runEach());
+    if (all || each.copied().size() + each.leftOut().size() > 1) {
       output.print(
           each.copied(),
-          out -> each.copied().forEach((name, one) -> out.println(text(one, target.folder(name)))));
-      return LeftOutReport.print(each.leftOut(), err);
+          out ->
+              each.copied().forEach((name, one) -> out.println(name + ": " + text(one, target))));
+    } else {
+      output.print(each.first(), out -> out.println(text(each.first(), target)));
     }
-    Backup.Result taken = cluster.withClient(client -> {
-      cluster.requireNamespaceChosen(client, "or add --all-namespaces");
-      return backup.apply(client, target);
-    });
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("revision", taken.revision());
-    json.put("keys", taken.keys());
-    json.put("leases", taken.leases());
-    json.put("bytes", taken.bytes());
-    json.put("files", taken.files());
-    output.print(json, out -> out.println(text(taken, target)));
-    return ExitCode.OK;
+    return LeftOutReport.print(each.leftOut(), err);
   }
 
-  private static String text(Backup.Result taken, FileStorage place) {
+  private static String text(BackupLoop.Taken taken, FileStorage place) {
     return "backup of " + taken.keys() + " keys and " + taken.leases() + " leases at revision "
         + taken.revision() + " in " + place;
   }

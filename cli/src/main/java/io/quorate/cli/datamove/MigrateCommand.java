@@ -100,7 +100,8 @@ public final class MigrateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (openIncomplete) {
-      return RestoreCommand.openIncomplete(cluster, spec.commandLine().getErr());
+      return RestoreCommand.openIncomplete(
+          cluster, /* withoutAuth= */ true, spec.commandLine().getErr());
     }
     if (forgotten != null) {
       String name = forgotten;

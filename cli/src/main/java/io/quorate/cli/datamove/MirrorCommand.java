@@ -1,6 +1,5 @@
 package io.quorate.cli.datamove;
 
-import io.micrometer.core.instrument.Gauge;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.server.MetricsOptions;
@@ -11,18 +10,12 @@ import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.datamove.transfer.EachNamespace;
-import io.quorate.datamove.transfer.ProgressListener;
-import io.quorate.health.HealthProbe;
-import io.quorate.health.ProcessHealth;
 import io.quorate.model.Bytes;
+import io.quorate.proto.NamespaceInfo;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -130,7 +123,7 @@ public final class MirrorCommand implements Callable<Integer> {
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
-  private final Set<Report> reports = ConcurrentHashMap.newKeySet();
+  private final FeedLag lag = new FeedLag();
 
   @Override
   public Integer call() {
@@ -183,50 +176,26 @@ public final class MirrorCommand implements Callable<Integer> {
                       Mirror.of(source, copy)
                           .prefix(from, replaced)
                           .withoutAuth(withoutAuth || closed),
+                      own,
                       lines);
                 }
               });
-          withMetrics(
-              () -> mirrors.hasRecentFailure() ? Double.POSITIVE_INFINITY : behind(),
-              () -> mirrors.run(listed -> {}));
+          withMetrics(() -> mirrors.run(listed ->
+              lag.expect(listed.covered().stream().map(NamespaceInfo::getName).toList())));
         }));
-  }
-
-  /** Prints the progress, and keeps the lag for the metric. */
-  private static final class Report implements ProgressListener {
-    private final Consumer<String> lines;
-    private volatile long behind;
-
-    Report(Consumer<String> lines) {
-      this.lines = lines;
-    }
-
-    @Override
-    public void onLine(String line) {
-      lines.accept(line);
-    }
-
-    @Override
-    public void onFollowing(long revision, long behind) {
-      this.behind = behind;
-    }
   }
 
   private int run(Mirror mirror) {
     Optional.ofNullable(equalAt).ifPresent(mirror::fromRevision);
     withMetrics(
-        this::behind,
-        () -> follow(mirror.withoutAuth(withoutAuth), spec.commandLine().getErr()::println));
+        () -> follow(mirror.withoutAuth(withoutAuth), "", spec.commandLine().getErr()::println));
     return ExitCode.OK;
   }
 
-  private void follow(Mirror mirror, Consumer<String> lines) throws InterruptedException {
-    Report report = new Report(lines);
-    reports.add(report);
-    try {
-      mirror.name(name).keepHistory(keepHistory).listener(report).run();
-    } finally {
-      reports.remove(report);
+  private void follow(Mirror mirror, String namespace, Consumer<String> lines)
+      throws InterruptedException {
+    try (FeedLag.Feed feed = lag.open(namespace, lines)) {
+      mirror.name(name).keepHistory(keepHistory).listener(feed).run();
     }
   }
 
@@ -234,21 +203,8 @@ public final class MirrorCommand implements Callable<Integer> {
     void run() throws InterruptedException;
   }
 
-  private double behind() {
-    return reports.stream().mapToDouble(report -> (double) report.behind).max().orElse(Double.NaN);
-  }
-
-  private void withMetrics(Supplier<Number> behind, Work work) {
-    try (Observed<AutoCloseable> served = metrics.start(
-        registry -> {
-          Gauge.builder("quorate.mirror.behind", behind)
-              .baseUnit("revisions")
-              .description("revisions of the source that are not in the target yet")
-              .register(registry);
-          return () -> {};
-        },
-        node -> new CompletableFuture<>(),
-        node -> HealthProbe.of(() -> ProcessHealth.GOOD))) {
+  private void withMetrics(Work work) {
+    try (Observed<AutoCloseable> served = lag.serve(metrics, "mirror")) {
       spec.commandLine().getErr().println("mirror " + name + " started" + served.metricsText());
       work.run();
     } catch (InterruptedException e) {

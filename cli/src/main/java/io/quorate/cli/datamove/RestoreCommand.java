@@ -4,18 +4,15 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.Restore;
-import io.quorate.datamove.archive.ArchiveSource;
-import io.quorate.datamove.archive.NamespaceArchives;
-import io.quorate.datamove.archive.NamespaceArchives.Archived;
+import io.quorate.datamove.archive.ArchivePoint;
 import io.quorate.datamove.backup.BackupSource;
-import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.Copies;
+import io.quorate.datamove.backup.CopyContents;
 import io.quorate.datamove.backup.IncompleteCopy;
 import io.quorate.datamove.backup.NamespaceCopies;
-import io.quorate.datamove.backup.NamespaceCopies.Copies;
 import io.quorate.datamove.backup.SnapshotSource;
-import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.model.Bytes;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.namespace.NamespaceKeys;
@@ -23,10 +20,8 @@ import io.quorate.proto.InboundCopy;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +35,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Restores a backup into a new cluster. Keys keep their revisions, versions and leases, users their passwords. New revisions start above them.",
-      "Other clients are refused until the restore has finished.",
-      "--namespace restores into a namespace, which is created if it is missing. The others keep serving.",
+      "Restores all namespaces of a backup or an archive into a new cluster. Keys keep their revisions, versions and leases, users their passwords. New revisions start above them.",
+      "Other clients are refused until the restore has finished. Exits with 8 if it has to leave a namespace out.",
+      "--namespace restores one namespace, which is created if it is missing. The others keep serving.",
       "--prefix restores some keys into a cluster that is in use. They get new revisions."
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -67,7 +62,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--open-incomplete",
       description =
-          "Give up an unfinished restore, let clients use the keys that it has written so far, and exit. Needs no DIR.")
+          "Give up an unfinished restore, let clients use the keys that it has written so far, and exit. Enables authentication if the source required it. Needs no DIR.")
   private boolean openIncomplete;
 
   @Option(
@@ -106,10 +101,9 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--bump-revision",
       paramLabel = "N",
-      defaultValue = "0",
       description =
-          "Start N revisions above the backup's, and count all earlier ones as compacted, so that clients drop what they have cached from the lost cluster. Default: ${DEFAULT-VALUE}.")
-  private long bumpRevision;
+          "Start N revisions above the backup's, and count all earlier ones as compacted, so that clients drop what they have cached from the lost cluster. Default: a billion above the last revision that the copy knows.")
+  private @Nullable Long bumpRevision;
 
   @Option(
       names = "--trust-revision",
@@ -139,7 +133,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--all-namespaces",
       description =
-          "Restore what 'backup' or 'archive' wrote with --all-namespaces, with the settings of each namespace. Exits with 8 if it has to leave one out.")
+          "Restore every namespace even if QUORATE_NAMESPACE is set, and print a result for each.")
   private boolean all;
 
   @Mixin
@@ -154,7 +148,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (resume || discard || replace || all || prefix != null) {
         throw new IllegalArgumentException("--open-incomplete restores nothing: use it alone");
       }
-      return openIncomplete(cluster, spec.commandLine().getErr());
+      return openIncomplete(cluster, withoutAuth, spec.commandLine().getErr());
     }
     from.require();
     if (discard && (resume || prefix != null)) {
@@ -167,181 +161,95 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--replace needs --namespace, and cannot be used with --prefix");
     }
-    int parallel = transfer.parallel();
-    if (all) {
-      return restoreAll(parallel);
+    if (all && (replace || prefix != null)) {
+      throw new IllegalArgumentException(
+          "--all-namespaces cannot be used with --replace or --prefix");
     }
-    try (BackupSource source = from.archive().map(this::openArchive).orElseGet(this::openBackup)) {
-      return restore(source, parallel);
+    if (prefix != null && bumpRevision != null && bumpRevision != 0) {
+      throw new IllegalArgumentException(
+          "--bump-revision cannot be used with --prefix, whose keys get new revisions");
+    }
+    // Wrong options are reported before the source is read.
+    var unused = transfer.parallel();
+    CopyContents copy = from.contents(
+        new ArchivePoint(revision, Optional.ofNullable(time), timeline, resume), leaseTtl);
+    String named = all ? "" : cluster.namespace();
+    String name = named.isEmpty() ? NamespaceKeys.DEFAULT_NAME : named;
+    try (BackupSource source = copy.open(name, begun(copy, name))) {
+      copy.announcement().ifPresent(spec.commandLine().getErr()::println);
+      String keys = prefix;
+      return keys == null ? restore(copy, source, named) : restorePrefix(source, keys);
     }
   }
 
-  static int openIncomplete(ClientOptions cluster, PrintWriter err) {
-    InboundCopy copy = cluster.withClient(client -> IncompleteCopy.open(client, err::println));
-    err.println(InboundCopies.describe(copy)
-        + " was given up. Keys may be missing, and authentication is unchanged");
+  static int openIncomplete(ClientOptions cluster, boolean withoutAuth, PrintWriter err) {
+    InboundCopy copy =
+        cluster.withClient(client -> IncompleteCopy.open(client, withoutAuth, err::println));
+    err.println(InboundCopies.describe(copy) + " was given up. Keys may be missing");
     return ExitCode.OK;
   }
 
-  private int restoreAll(int parallel) {
-    if (replace || prefix != null || timeline != 0) {
-      throw new IllegalArgumentException(
-          "--all-namespaces cannot be used with --replace or --prefix, nor with --timeline");
+  /** Returns the revision with which the resumed run has begun a namespace; 0 if it has not. */
+  private long begun(CopyContents copy, String name) {
+    if (!resume || prefix != null || !copy.hasTenants() || copy.revision() == 0) {
+      return 0;
     }
-    FileStorage place = from.allNamespaces()
-        .orElseThrow(() ->
-            new BackupException(from + " is no complete backup or archive of all namespaces"));
-    Copies<Restore.Result> each = NamespaceArchives.isArchiveOfAll(place)
-        ? restoreArchives(place, parallel)
-        : restoreBackups(place, parallel);
-    output.print(
-        each.copied(),
-        out -> each.copied().forEach((name, one) -> out.println(name + ": " + text(one))));
-    return LeftOutReport.print(each.leftOut(), spec.commandLine().getErr());
+    return cluster.withOperator(client -> new NamespaceCopies(client)
+        .restoredRevision(replace ? name + EachNamespace.STAGING_SUFFIX : name));
   }
 
-  private Copies<Restore.Result> restoreBackups(FileStorage place, int parallel) {
-    requireNoPointInTime();
-    return cluster.withOperator(client -> {
-      prepare(BackupStore.open(place.folder(NamespaceKeys.DEFAULT_NAME)), client, parallel)
-          .check();
-      return new NamespaceCopies(client)
-          .restoreAll(
-              place,
-              (target, folder) -> prepare(
-                      trusted(BackupStore.open(folder), client), target, parallel)
-                  .run());
-    });
-  }
-
-  private Copies<Restore.Result> restoreArchives(FileStorage place, int parallel) {
-    requireValidPointInTime();
-    NamespaceArchives archives = new NamespaceArchives(place);
-    long wanted = time == null ? revision : archives.revisionAt(time);
-    long to = wanted == 0 ? archives.lastRevision() : wanted;
-    PrintWriter err = spec.commandLine().getErr();
-    NamespaceArchives.AtRevision found = archives.at(to, err::println);
-    Map<String, Archived> selected = found.restorable();
-    err.println("restoring revision " + to);
-    Function<String, BackupSource> open = name ->
-        ArchiveSource.at(place.folder(Objects.requireNonNull(selected.get(name)).folder()), to);
-    List<NamespaceCopies.Listed> listed =
-        selected.values().stream().map(Archived::namespace).toList();
-    try (BackupSource ofDefault = open.apply(NamespaceKeys.DEFAULT_NAME)) {
-      Copies<Restore.Result> each = cluster.withOperator(client -> {
-        prepare(ofDefault, client, parallel).check();
-        return new NamespaceCopies(client).restoreAll(listed, (target, name) -> {
-          if (name.equals(NamespaceKeys.DEFAULT_NAME)) {
-            return prepare(trusted(ofDefault, client), target, parallel).run();
-          }
-          try (BackupSource source = open.apply(name)) {
-            return prepare(trusted(source, client), target, parallel).run();
-          }
-        });
-      });
-      each.leftOut().putAll(found.lacking());
-      return each;
-    }
-  }
-
-  /** Raises the revisions as the operator, for whom the limit of a tenant's files does not hold. */
-  private BackupSource trusted(BackupSource source, QuorateClient operator) {
-    operator
-        .placement()
-        .history()
-        .raiseRevision(source.manifest().revision() + 1 + bumpRevision)
-        .join();
-    return source;
-  }
-
-  private void requireValidPointInTime() {
-    if (revision < 0 || (revision > 0 && time != null)) {
-      throw new IllegalArgumentException(
-          "set --to-revision to a positive revision, or --to-time, but not both");
-    }
-    if (resume && revision == 0) {
-      throw new IllegalArgumentException(
-          "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
-    }
-  }
-
-  private BackupSource openArchive(FileStorage archive) {
-    requireValidPointInTime();
-    BackupSource source = ArchiveSource.at(
-        archive,
-        time == null ? revision : ArchiveSource.revisionAt(archive, time, timeline),
-        timeline);
-    spec.commandLine()
-        .getErr()
-        .println("restoring revision " + source.manifest().revision());
-    return source;
-  }
-
-  private void requireNoPointInTime() {
-    if (timeline != 0) {
-      throw new IllegalArgumentException("--timeline needs an archive; " + from + " is none");
-    }
-    if (revision != 0 || time != null) {
-      throw new IllegalArgumentException(
-          "--to-revision and --to-time need an archive; " + from
-              + " is none. If it was written with --all-namespaces, add that option, or give the folder of one namespace");
-    }
-  }
-
-  private BackupSource openBackup() {
-    requireNoPointInTime();
-    return from.open(leaseTtl);
-  }
-
-  private Restore prepare(BackupSource source, QuorateClient client, int parallel) {
-    return Restore.of(source, client)
-        .parallel(parallel)
+  private Restore prepare(BackupSource source, QuorateClient client) {
+    Restore restore = Restore.of(source, client)
+        .parallel(transfer.parallel())
         .bytesPerSecond(transfer.rate())
         .resume(resume)
         .discard(discard)
-        .bumpRevision(bumpRevision)
         .withoutAuth(withoutAuth)
         .listener(new TransferReport(
             spec.commandLine().getErr(),
             cluster,
             "the restore is incomplete: continue it with --resume"));
+    Optional.ofNullable(bumpRevision).ifPresent(restore::bumpRevision);
+    return restore;
   }
 
-  private int restore(BackupSource source, int parallel) {
-    if (prefix != null) {
-      Bytes old = cluster.bytes(prefix);
-      Bytes into = intoPrefix == null ? old : cluster.bytes(intoPrefix);
-      long keys =
-          cluster.withClient(client -> prepare(source, client, parallel).runPrefix(old, into));
-      long of = source.manifest().revision();
-      output.print(
-          Map.of("revision", of, "keys", keys),
-          out -> out.println("restored " + keys + " keys of revision " + of));
-      return ExitCode.OK;
-    }
-
-    if (trustRevision) {
-      cluster.withOperator(client -> trusted(source, client));
-    }
-    Function<QuorateClient, Restore.Result> restore =
-        client -> prepare(source, client, parallel).run();
-    Restore.Result restored = replace && !isReplaced(source)
-        ? cluster.withOperator(client -> new NamespaceCopies(client)
-            .replace(cluster.namespace(), resume || discard, withoutAuth, restore))
-        : cluster.withNewNamespace(restore);
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("revision", restored.revision());
-    json.put("keys", restored.keys());
-    json.put("leases", restored.leases());
-    output.print(json, out -> out.println(text(restored)));
+  private int restorePrefix(BackupSource source, String text) {
+    Bytes old = cluster.bytes(text);
+    Bytes into = intoPrefix == null ? old : cluster.bytes(intoPrefix);
+    long keys = cluster.withClient(client -> prepare(source, client).runPrefix(old, into));
+    long of = source.manifest().revision();
+    output.print(
+        Map.of("revision", of, "keys", keys),
+        out -> out.println("restored " + keys + " keys of revision " + of));
     return ExitCode.OK;
   }
 
-  /** Returns whether the run that is resumed has already put its namespace in place. */
-  private boolean isReplaced(BackupSource source) {
-    return resume
-        && cluster.withOperator(client ->
-            new NamespaceCopies(client).isReplaced(cluster.namespace(), source.manifest()));
+  /** @param named the namespace that the operator has chosen; empty if none */
+  private int restore(CopyContents copy, BackupSource source, String named) {
+    String name = named.isEmpty() && from.namesDefault() ? NamespaceKeys.DEFAULT_NAME : named;
+    Function<QuorateClient, Copies<Restore.Result>> restore =
+        client -> prepare(source, client).runEach(copy, source);
+    Copies<Restore.Result> each = cluster.withOperator(operator -> {
+      if (trustRevision) {
+        prepare(source, operator).trustRevision(source);
+      }
+      NamespaceCopies copies = new NamespaceCopies(operator);
+      if (name.isEmpty()) {
+        return restore.apply(operator);
+      }
+      // The run that is resumed may have put its namespace in place already.
+      return replace && !(resume && copies.isReplaced(name, source.manifest()))
+          ? copies.replace(name, source, resume || discard, withoutAuth, restore)
+          : copies.fill(name, restore);
+    });
+    if (all || each.copied().size() + each.leftOut().size() > 1) {
+      output.print(
+          each.copied(),
+          out -> each.copied().forEach((own, one) -> out.println(own + ": " + text(one))));
+    } else {
+      output.print(each.first(), out -> out.println(text(each.first())));
+    }
+    return LeftOutReport.print(each.leftOut(), spec.commandLine().getErr());
   }
 
   private static String text(Restore.Result restored) {

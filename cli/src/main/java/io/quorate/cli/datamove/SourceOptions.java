@@ -2,12 +2,12 @@ package io.quorate.cli.datamove;
 
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.backup.SnapshotFile;
+import io.quorate.datamove.Restore;
+import io.quorate.datamove.archive.ArchivePoint;
 import io.quorate.datamove.archive.ArchiveSource;
-import io.quorate.datamove.archive.NamespaceArchives;
 import io.quorate.datamove.backup.BackupSource;
-import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.CopyContents;
 import io.quorate.datamove.backup.EtcdSnapshotSource;
-import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import java.io.IOException;
@@ -15,7 +15,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Spec;
 /** Options that select a backup, an archive or a snapshot file. Filled in by picocli. */
 final class SourceOptions {
   private static final int HEADER_BYTES = 32;
+  private static final Pattern DEFAULT_FOLDER = Pattern.compile("default(-0)?");
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
@@ -54,35 +57,48 @@ final class SourceOptions {
     }
   }
 
-  /** Returns the place if it contains a backup or an archive of all namespaces. */
-  Optional<FileStorage> allNamespaces() {
-    return Files.isRegularFile(path)
-        ? Optional.empty()
-        : Optional.of(storage.open(path))
-            .filter(place ->
-                NamespaceCopies.isBackupOfAll(place) || NamespaceArchives.isArchiveOfAll(place));
+  /**
+   * Returns whether the path is {@code COPY/default}. The keys of that namespace are in the copy
+   * itself, but each namespace is selected by a folder.
+   */
+  boolean namesDefault() {
+    Path parent = path.getParent();
+    if (parent == null
+        || !DEFAULT_FOLDER.matcher(String.valueOf(path.getFileName())).matches()
+        || Files.isRegularFile(path)) {
+      return false;
+    }
+    return storage.open(path).list().isEmpty()
+        && (CopyContents.isBackup(storage.open(parent))
+            || ArchiveSource.isArchive(storage.open(parent)));
+  }
+
+  private FileStorage place() {
+    return storage.open(namesDefault() ? Objects.requireNonNull(path.getParent()) : path);
   }
 
   /** Returns the place if it contains an archive. */
   Optional<FileStorage> archive() {
     return Files.isRegularFile(path)
         ? Optional.empty()
-        : Optional.of(storage.open(path)).filter(ArchiveSource::isArchive);
+        : Optional.of(place()).filter(ArchiveSource::isArchive);
   }
 
   /**
-   * Opens a source that is not an archive.
+   * Returns what the source restores.
    *
    * @param unknownLeaseTtl for snapshots that do not record the time to live of leases
    */
-  BackupSource open(Duration unknownLeaseTtl) {
-    if (!Files.isRegularFile(path)) {
-      if (allNamespaces().isPresent()) {
-        throw new BackupException(path
-            + " has all namespaces: give the folder of one, or restore it with --all-namespaces");
-      }
-      return BackupStore.open(storage.open(path));
+  CopyContents contents(ArchivePoint point, Duration unknownLeaseTtl) {
+    if (Files.isRegularFile(path)) {
+      point.requireNone(path);
+      return CopyContents.ofOne((name, begun) -> snapshot(unknownLeaseTtl));
     }
+    CopyContents all = Restore.contents(place(), point);
+    return namesDefault() ? all.onlyDefault() : all;
+  }
+
+  private BackupSource snapshot(Duration unknownLeaseTtl) {
     byte[] start = start();
     if (SnapshotFile.isSnapshot(start)) {
       return new SnapshotSource(path, unknownLeaseTtl, this::report);
@@ -104,10 +120,5 @@ final class SourceOptions {
     } catch (IOException e) {
       throw new BackupException("cannot read " + path + ": " + e, e);
     }
-  }
-
-  @Override
-  public String toString() {
-    return path.toString();
   }
 }

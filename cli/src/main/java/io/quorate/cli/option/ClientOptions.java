@@ -77,6 +77,15 @@ public final class ClientOptions {
     return withClient(connection.pd(), connection.login(), "", work);
   }
 
+  /**
+   * Runs a function with a client of the selected namespace.
+   *
+   * @param operator whether {@code --all-namespaces} has selected the user's own instead
+   */
+  public <T> T withClientOrOperator(boolean operator, Function<QuorateClient, T> work) {
+    return operator ? withOperator(work) : withClient(work);
+  }
+
   /** Work for all namespaces that ends when its thread is interrupted. */
   public interface Endless {
     void run(QuorateClient operator) throws InterruptedException;

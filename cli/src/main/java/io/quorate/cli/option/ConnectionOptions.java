@@ -8,6 +8,8 @@ import io.quorate.client.transport.TransportConfig;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +57,11 @@ public final class ConnectionOptions {
   @Option(
       names = "--namespace",
       paramLabel = "NAME",
-      defaultValue = "${env:QUORATE_NAMESPACE:-}",
+      defaultValue = "${env:QUORATE_NAMESPACE}",
+      converter = NamespaceName.class,
       description =
           "Namespace, for root of 'default'. Its own users select it by --user NAMESPACE/NAME. Default: QUORATE_NAMESPACE.")
-  private String namespace = "";
+  private @Nullable String namespace;
 
   @Mixin
   private ClientTlsOptions tls = new ClientTlsOptions();
@@ -72,7 +75,10 @@ public final class ConnectionOptions {
     options.pd = property(from, PD, "QUORATE_PD", DEFAULT_PD);
     options.timeout = Quantities.duration(from.getProperty(TIMEOUT, DEFAULT_TIMEOUT));
     options.user = property(from, USER, "QUORATE_USER", "");
-    options.namespace = property(from, NAMESPACE, "QUORATE_NAMESPACE", "");
+    options.namespace = Optional.ofNullable(
+            from.getProperty(NAMESPACE, System.getenv("QUORATE_NAMESPACE")))
+        .map(new NamespaceName()::convert)
+        .orElse(null);
     options.tls = ClientTlsOptions.of(from);
     return options;
   }
@@ -86,8 +92,8 @@ public final class ConnectionOptions {
     Map<String, String> properties = new HashMap<>(tls.properties());
     // YCSB starts a cluster of its own rather than fill a server that the user has not named.
     String named = pd == null ? DEFAULT_PD : pd;
-    properties.putAll(
-        Map.of(PD, named, TIMEOUT, timeout.toMillis() + "ms", USER, login(), NAMESPACE, namespace));
+    properties.putAll(Map.of(PD, named, TIMEOUT, timeout.toMillis() + "ms", USER, login()));
+    Optional.ofNullable(namespace).ifPresent(name -> properties.put(NAMESPACE, name));
     return properties;
   }
 
@@ -105,7 +111,7 @@ public final class ConnectionOptions {
 
   /** Returns the selected namespace; empty if it is that of the user. */
   public String namespace() {
-    return namespace;
+    return Objects.requireNonNullElse(namespace, "");
   }
 
   /** Returns {@code NAME:PASSWORD}, or an empty text without a user. Prompts at most once. */
@@ -127,7 +133,7 @@ public final class ConnectionOptions {
 
   /** Same as {@link #open()} with a changed configuration. */
   public QuorateClient open(UnaryOperator<ClientConfig> change) {
-    return QuorateClient.open(change.apply(config(pd(), login())), namespace);
+    return QuorateClient.open(change.apply(config(pd(), login())), namespace());
   }
 
   /** Opens a client of any cluster, with the timeout and the certificates of these options. */

@@ -6,6 +6,7 @@ import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 import io.quorate.proto.AuthRules;
+import java.util.Optional;
 
 /**
  * Leases, users and roles in the form of keys, so that they are stored in a {@link BackupBlock}.
@@ -18,6 +19,7 @@ import io.quorate.proto.AuthRules;
 public final class BackupRecords {
   private static final long LEASE = -2;
   private static final long AUTH = -3;
+  private static final long NAMESPACE = -4;
 
   private BackupRecords() {}
 
@@ -54,5 +56,17 @@ public final class BackupRecords {
     } catch (InvalidProtocolBufferException e) {
       throw new BackupException("the record of users and roles is corrupt: " + e.getMessage(), e);
     }
+  }
+
+  /** Returns a record of the namespace that a snapshot holds. */
+  public static KeyValue namespace(String name) {
+    return new KeyValue(Bytes.EMPTY, Bytes.utf8(name), 0, 0, NAMESPACE, 0);
+  }
+
+  /** Returns the name in a record of a namespace; empty for any other record. */
+  public static Optional<String> namespaceOf(KeyValue record) {
+    return record.key().isEmpty() && record.version() == NAMESPACE
+        ? Optional.of(record.value().toUtf8())
+        : Optional.empty();
   }
 }

@@ -1,19 +1,17 @@
 package io.quorate.datamove.archive;
 
-import io.quorate.auth.AuthImage;
 import io.quorate.client.KvClient;
 import io.quorate.client.changes.BufferedChangeSink;
 import io.quorate.client.changes.ChangeBatch;
 import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.changes.Outage;
-import io.quorate.client.placement.OracleState;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
-import io.quorate.datamove.auth.AuthExport;
 import io.quorate.datamove.storage.AppendableStorage;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.LockLostException;
 import io.quorate.datamove.storage.StorageException;
+import io.quorate.datamove.transfer.CopyRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -35,50 +33,61 @@ final class ArchiveSink implements BufferedChangeSink {
   private final ArchiveStore store;
   private final WriterLock lock;
   private final BaseSchedule bases;
-  private final String keyspace;
+  private final ArchivedCluster cluster;
+  private final ArchiveStatus status;
   private final Consumer<String> progress;
   private final ArchiveClock clock = new ArchiveClock();
   private final ExecutorService mergeThread =
       Executors.newSingleThreadExecutor(DaemonThreads.named("archive-merge"));
   private CompletableFuture<?> merge = CompletableFuture.completedFuture(null);
-  private CompletableFuture<OracleState> sample =
-      CompletableFuture.completedFuture(OracleState.NONE);
+  private CompletableFuture<Sample> sample = new CompletableFuture<>();
   private long upkeepNanos = System.nanoTime();
-  private long authRevision;
+  private @Nullable AuthArchiver users;
+
+  /**
+   * Whether the history was checked since the feed was opened, which holds a GC barrier from then
+   * on.
+   */
+  private boolean checked;
+
   private boolean skip;
+  private Optional<Long> started = Optional.empty();
   private @Nullable Open open;
 
   private record Open(ChangeWriter file, BatchWriter batches, LeaseTimes leases) {}
+
+  private record Sample(Moment moment, long authRevision, long nanos) {}
 
   private interface Step<T> {
     T run() throws InterruptedException;
   }
 
-  /** A recovery of the cluster has lost data. Its changes now belong to a new timeline. */
-  static final class EpochEndedException extends RuntimeException {
-    EpochEndedException() {
-      super(
-          "a recovery of the cluster has lost data: the archive continues with a new base backup");
+  /** The keys have changed without events, so that only a new base backup continues the archive. */
+  static final class HistoryEndedException extends RuntimeException {
+    HistoryEndedException(String cause) {
+      super(cause + ": the archive continues with a new base backup");
     }
   }
 
   /**
    * Creates the sink of a timeline whose lock the caller holds.
    *
-   * @param keyspace of that timeline
+   * @param cluster whose namespace is open
    */
   ArchiveSink(
       KvClient client,
       ArchiveStore store,
       WriterLock lock,
       BaseSchedule bases,
-      String keyspace,
+      ArchivedCluster cluster,
+      ArchiveStatus status,
       Consumer<String> progress) {
     this.client = client;
     this.store = store;
     this.lock = lock;
     this.bases = bases;
-    this.keyspace = keyspace;
+    this.cluster = cluster;
+    this.status = status;
     this.progress = progress;
   }
 
@@ -100,18 +109,26 @@ final class ArchiveSink implements BufferedChangeSink {
             "the last file of changes is corrupt: the archive continues with a new base backup");
         bases.takeNow();
       }
-      Optional<Long> last = store.recover();
-      long newest = requestSample().join().revision();
-      // In this order: the revision must be one of the timeline's epoch.
-      if (!Long.toHexString(client.base().placement().keyspaceId().join()).equals(keyspace)) {
-        throw new EpochEndedException();
+      // Without changes there is no file, and the first base backup may be on its way.
+      Optional<Long> last = store.recover().or(() -> started);
+      Moment newest = requestSample().join().moment();
+      // In this order: the revision must be one of the timeline's history.
+      checkHistory();
+      checked = false;
+      if (users == null) {
+        Moment unchanged = status
+            .start()
+            .or(() -> last.map(revision -> new Moment(revision, 0)))
+            .orElse(newest);
+        skip |= wasRefilled();
+        users = new AuthArchiver(client, new AuthFiles(store.storage()), lock, unchanged);
       }
-      long from = skip ? newest : last.orElse(newest);
+      long from = skip ? newest.revision() : last.orElse(newest.revision());
       if (last.isPresent() && last.get() < from) {
         progress.accept("the cluster no longer has the changes after revision " + last.get()
             + ": the archive continues with a new base backup");
         bases.takeNow();
-      } else if (last.isPresent() && store.timeline().baseFor(from).isEmpty()) {
+      } else if (skip || (last.isPresent() && store.timeline().baseFor(from).isEmpty())) {
         // An earlier run ended after such a gap, before its base backup was complete.
         bases.takeNow();
       }
@@ -119,15 +136,43 @@ final class ArchiveSink implements BufferedChangeSink {
       open = new Open(
           file, new BatchWriter(file, from, this::millis), new LeaseTimes(client.leases()));
       skip = false;
+      started = Optional.of(from);
       return Optional.of(Checkpoint.after(from));
     });
   }
 
-  private CompletableFuture<OracleState> requestSample() {
+  /** Returns whether a restore or a migration has written keys since the last base backup. */
+  private boolean wasRefilled() {
+    return store
+        .newestIndex()
+        .filter(index -> index.copyRun() != cluster.copy().getRun())
+        .isPresent();
+  }
+
+  /** Throws {@link HistoryEndedException} unless all changes so far have had events. */
+  void requireSameHistory() throws IOException, InterruptedException {
+    checked = retriable(() -> {
+      checkHistory();
+      return true;
+    });
+  }
+
+  private void checkHistory() {
+    if (!Long.toHexString(client.base().placement().keyspaceId().join())
+        .equals(cluster.keyspace())) {
+      throw new HistoryEndedException("a recovery of the cluster has lost data");
+    }
+    if (CopyRun.stateOf(client.base()).getRun() != cluster.copy().getRun()) {
+      throw new HistoryEndedException("a restore or migration has begun");
+    }
+  }
+
+  private CompletableFuture<Sample> requestSample() {
     long nanos = System.nanoTime();
+    long millis = System.currentTimeMillis();
     sample = client.base().placement().oracle().current().thenApply(state -> {
       clock.sample(state.revision(), nanos);
-      return state;
+      return new Sample(new Moment(state.revision(), millis), state.authRevision(), nanos);
     });
     return sample;
   }
@@ -141,6 +186,9 @@ final class ArchiveSink implements BufferedChangeSink {
   @Override
   public void store(ChangeBatch batch) throws IOException, InterruptedException {
     Open to = Objects.requireNonNull(open);
+    if (!checked) {
+      requireSameHistory();
+    }
     retriable(() -> {
       to.batches().append(batch, to.leases().of(batch.changes()));
       return true;
@@ -153,9 +201,15 @@ final class ArchiveSink implements BufferedChangeSink {
     return retriable(() -> {
       long durable = to.file().sync();
       if (sample.isDone()) {
-        OracleState seen = sample.exceptionally(unavailable -> OracleState.NONE).join();
+        Optional<Sample> seen = sample
+            .thenApply(Optional::of)
+            .exceptionally(unavailable -> Optional.empty())
+            .join();
         Futures.ignore(requestSample());
-        archiveAuth(seen);
+        seen.ifPresent(one -> {
+          Objects.requireNonNull(users).archive(one.moment(), one.authRevision());
+          status.onSample(one.moment(), one.nanos());
+        });
       }
       if (System.nanoTime() - upkeepNanos >= UPKEEP_NANOS) {
         upkeepNanos = System.nanoTime();
@@ -163,18 +217,9 @@ final class ArchiveSink implements BufferedChangeSink {
         merge();
       }
       bases.run(lock);
+      status.onDurable(durable, bases.hasBase());
       return Optional.of(Checkpoint.after(durable));
     });
-  }
-
-  private void archiveAuth(OracleState seen) {
-    if (seen.authRevision() > authRevision) {
-      AuthImage auth = AuthExport.of(client).join();
-      // The revision may be an old one, which a successor's history includes.
-      lock.check();
-      new AuthFiles(store.storage()).write(seen.revision(), auth);
-      authRevision = seen.authRevision();
-    }
   }
 
   /** Merges small files, unless the storage has none because its files grow. */

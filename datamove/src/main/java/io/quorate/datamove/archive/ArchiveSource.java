@@ -1,5 +1,6 @@
 package io.quorate.datamove.archive;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
@@ -33,14 +34,26 @@ public final class ArchiveSource implements BackupSource {
   private final BackupStore base;
   private final LatestChanges changes = new LatestChanges();
   private final Manifest manifest;
-  private final Optional<AuthImage> auth;
+  private final FileStorage storage;
+  private final AuthFiles authFiles;
+  private final ArchivePoint point;
+  private long millis;
+
+  @GuardedBy("this")
+  private Optional<AuthImage> auth = Optional.empty();
+
   private final KeyCensus census = new KeyCensus();
 
   /** Leases that had keys at any time since the base. */
   private final Set<Long> used = new HashSet<>();
 
-  private ArchiveSource(ArchiveView.Part part, Base from, long revision) {
+  private ArchiveSource(
+      FileStorage storage, ArchiveView.Part part, Base from, long revision, ArchivePoint point) {
+    this.storage = storage;
+    this.point = point;
+    this.authFiles = new AuthFiles(part.store().storage());
     this.from = from;
+    this.millis = from.manifest().takenMillis();
     this.base = BackupStore.open(from.folder());
     try {
       from.manifest().leases().forEach(lease -> census.addLease(lease.id(), lease.ttlSeconds()));
@@ -55,9 +68,10 @@ public final class ArchiveSource implements BackupSource {
               });
         }
       }
-      this.manifest = manifest(revision);
-      this.auth =
-          new AuthFiles(part.store().storage()).last(from.revision(), revision).or(base::auth);
+      if (point.isEnd()) {
+        millis = Math.max(millis, lastMillis(storage, part));
+      }
+      this.manifest = manifest(revision, point.time().map(Instant::toEpochMilli).orElse(millis));
     } catch (RuntimeException e) {
       changes.close();
       throw e;
@@ -66,54 +80,66 @@ public final class ArchiveSource implements BackupSource {
 
   /** Returns whether a place contains an archive. */
   public static boolean isArchive(FileStorage storage) {
-    return ArchiveStore.isArchive(storage);
+    return ArchiveStore.isArchive(storage)
+        || !new CatalogFiles(storage).timelines().isEmpty();
   }
 
   /**
-   * Opens an archive as of a revision.
+   * Opens an archive as of a revision. Of a whole cluster, it has the namespace {@code default}.
    *
    * @param revision 0: the last one
    * @throws BackupException if the archive does not contain the revision; the message names those
    *     that it contains
    */
   public static ArchiveSource at(FileStorage storage, long revision) {
-    return at(storage, revision, 0);
+    ArchivePoint point = new ArchivePoint(revision, Optional.empty(), 0, false);
+    return at(
+        storage, revision > 0 ? revision : lastRevision(storage, ArchiveView.of(storage)), point);
   }
 
-  /**
-   * Same, in the history of any timeline, which includes its changes after a successor branched
-   * off.
-   *
-   * @param timeline 0: the newest
-   * @hidden
-   */
-  public static ArchiveSource at(FileStorage storage, long revision, int timeline) {
-    ArchiveView view = ArchiveView.of(storage, timeline);
+  /** Returns the end of an archive, and throws {@link BackupException} if it cannot be restored. */
+  static long lastRevision(FileStorage storage, ArchiveView view) {
+    requireBase(storage, view);
+    if (!view.isComplete()) {
+      throw new BackupException("the archive has changes after revision " + view.end()
+          + " that cannot be restored, since a file or base backup before them is missing: complete the archive, or choose --to-revision from "
+          + text(view.restorable()));
+    }
+    return view.end();
+  }
+
+  private static void requireBase(FileStorage storage, ArchiveView view) {
     if (view.end() == 0) {
       throw new BackupException(storage + " has no complete base backup yet"
           + (view.newest().number() > TimelineStorage.FIRST
               ? " in timeline " + view.newest().number() + ": choose an earlier --timeline"
               : ""));
     }
-    if (revision == 0 && !view.isComplete()) {
-      throw new BackupException("the archive has changes after revision " + view.end()
-          + " that cannot be restored, since a file or base backup before them is missing: complete the archive, or choose --to-revision from "
-          + text(view.restorable()));
-    }
-    long to = revision > 0 ? revision : view.end();
-    ArchiveView.Part part = view.partFor(to)
+  }
+
+  /**
+   * Returns the part that restores a revision, and throws {@link BackupException} if there is none.
+   */
+  static ArchiveView.Part partFor(FileStorage storage, ArchiveView view, long to) {
+    requireBase(storage, view);
+    return view.partFor(to)
         .orElseThrow(() -> new BackupException("the archive cannot restore revision " + to
             + "; it has " + text(view.restorable())
             + (view.newest().number() > TimelineStorage.FIRST
                 ? ". --timeline selects a cluster before number "
                     + view.newest().number()
                 : "")));
+  }
+
+  /** Opens the keys of a revision, with the users and roles of a point. */
+  static ArchiveSource at(FileStorage storage, long to, ArchivePoint point) {
+    ArchiveView.Part part = partFor(storage, ArchiveView.of(storage, point.timeline()), to);
     long baseRevision = part.timeline().baseFor(to).orElseThrow();
     Base base = part.bases().stream()
         .filter(each -> each.revision() == baseRevision)
         .findFirst()
         .orElseThrow();
-    return new ArchiveSource(part, base, to);
+    return new ArchiveSource(storage, part, base, to, point);
   }
 
   /**
@@ -124,16 +150,11 @@ public final class ArchiveSource implements BackupSource {
    *     time
    */
   public static long revisionAt(FileStorage storage, Instant time) {
-    return revisionAt(storage, time, 0);
+    return search(storage, ArchiveView.of(storage), time).revision();
   }
 
-  /**
-   * Same, in the history of any timeline.
-   *
-   * @hidden
-   */
-  public static long revisionAt(FileStorage storage, Instant time, int timeline) {
-    List<TimelineFile> files = files(ArchiveView.of(storage, timeline).parts());
+  static TimeSearch search(FileStorage storage, ArchiveView view, Instant time) {
+    List<TimelineFile> files = files(view.parts());
     TimeSearch search = new TimeSearch(time);
     int first = files.size() - 1;
     while (first > 0 && !files.get(first).has(search::isBefore)) {
@@ -145,12 +166,26 @@ public final class ArchiveSource implements BackupSource {
       }
       files.get(i).read(search::add);
     }
-    return search.revision();
+    if (!search.isDone()) {
+      lastMoment(storage, view.newest())
+          .filter(moment -> moment.revision() == view.end())
+          .ifPresent(
+              moment -> search.add(ArchiveRecord.checkpoint(moment.revision(), moment.millis())));
+    }
+    return search;
   }
 
-  /** Returns the last time at which the archive was up to date. */
-  static Optional<Instant> lastTime(FileStorage storage) {
-    List<TimelineFile> files = files(List.of(ArchiveView.of(storage).newest()));
+  /** A copy of a running archive may have a later moment than its changes. */
+  private static Optional<Moment> lastMoment(FileStorage storage, ArchiveView.Part part) {
+    return MomentFile.ofChanges(storage, part.number())
+        .read()
+        .filter(moment ->
+            part.timeline().restorable().stream().anyMatch(span -> moment.revision() <= span.to()));
+  }
+
+  /** Returns the last time at which a timeline was up to date; 0 if it never was. */
+  static long lastMillis(FileStorage storage, ArchiveView.Part part) {
+    List<TimelineFile> files = files(List.of(part));
     LongSummaryStatistics times = new LongSummaryStatistics();
     for (int i = files.size() - 1; i >= 0 && times.getCount() == 0; i--) {
       files.get(i).read(record -> {
@@ -160,9 +195,9 @@ public final class ArchiveSource implements BackupSource {
         }
       });
     }
-    return times.getCount() == 0
-        ? Optional.empty()
-        : Optional.of(Instant.ofEpochMilli(times.getMax()));
+    part.bases().forEach(base -> times.accept(base.manifest().takenMillis()));
+    lastMoment(storage, part).ifPresent(moment -> times.accept(moment.millis()));
+    return Math.max(0, times.getMax());
   }
 
   private static List<TimelineFile> files(List<ArchiveView.Part> parts) {
@@ -205,6 +240,10 @@ public final class ArchiveSource implements BackupSource {
           && record.modRevision() <= revision) {
         due.add(record);
         used.add(record.lease());
+      } else if (ArchiveRecord.isCheckpoint(record)
+          && record.modRevision() <= revision
+          && ArchiveRecord.millis(record) != ArchiveRecord.UNKNOWN_TIME) {
+        millis = Math.max(millis, ArchiveRecord.millis(record));
       }
     }
     changes.add(due);
@@ -214,7 +253,7 @@ public final class ArchiveSource implements BackupSource {
    * Reads everything once: a restore compares the number of keys, and grants the leases that keys
    * name.
    */
-  private Manifest manifest(long revision) {
+  private Manifest manifest(long revision, long takenMillis) {
     Manifest of = from.manifest();
     List<Manifest.BackupFile> files = new ArrayList<>();
     for (Manifest.BackupFile file : of.files()) {
@@ -236,15 +275,44 @@ public final class ArchiveSource implements BackupSource {
         Manifest.FORMAT,
         of.clusterId(),
         revision,
-        of.takenMillis(),
+        takenMillis,
         census.keys(),
         census.leases(0),
         files);
   }
 
   @Override
-  public Optional<AuthImage> auth() {
+  public synchronized Optional<AuthImage> auth() {
+    // Read only if they are restored, since the archive may not know them; and only once, since it
+    // grows.
+    if (auth.isEmpty()) {
+      auth = authFiles.at(point, manifest.revision(), base);
+    }
     return auth;
+  }
+
+  @Override
+  public Optional<String> namespace() {
+    return base.namespace();
+  }
+
+  @Override
+  public boolean hasOtherNamespaces() {
+    return new CatalogFiles(storage).newest().filter(ArchiveCatalog::hasTenants).isPresent();
+  }
+
+  @Override
+  public long newestRevision() {
+    // By their names, since the files and records of other timelines may be corrupt.
+    return new TimelineHistory(storage)
+        .numbers().stream()
+            .flatMap(number -> TimelineStorage.of(storage, number).list().stream())
+            .flatMap(entry ->
+                ChangeFile.complete(entry.name(), 0)
+                    .or(() -> ChangeFile.growing(entry.name(), 0))
+                    .stream())
+            .map(file -> file.span().to())
+            .reduce(manifest.revision(), Math::max);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.datamove.archive;
 
 import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.backup.BackupIndex;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.Manifest;
 import io.quorate.datamove.storage.AppendableStorage;
@@ -87,6 +88,20 @@ final class ArchiveStore {
       }
     }
     return bases;
+  }
+
+  /**
+   * Returns what the newest base backup records of its namespace; empty if an earlier release has
+   * written it.
+   */
+  Optional<BackupIndex> newestIndex() {
+    return bases().stream().reduce((older, newer) -> newer).flatMap(base -> {
+      try {
+        return BackupStore.open(base.folder()).index();
+      } catch (BackupException e) {
+        throw corrupt(base.folder(), e);
+      }
+    });
   }
 
   private static BackupException corrupt(FileStorage base, BackupException cause) {

@@ -9,29 +9,30 @@ import io.quorate.proto.ClusterEpoch;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.NamespaceInfo;
-import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A namespace of a cluster that is to be archived, with what it descends from. Pure, except for
- * {@link #of}.
+ * A namespace of a cluster that is to be archived. Pure, except for {@link #of}.
  *
  * @param copy the last restore into it
  */
-record ArchivedCluster(long cluster, int namespace, ClusterEpoch epoch, InboundCopy copy) {
+record ArchivedCluster(
+    long cluster, int namespace, String name, ClusterEpoch epoch, InboundCopy copy) {
   /** Asks PD. Blocks. */
   static ArchivedCluster of(QuorateClient client) {
     ListStoresResponse own = client.placement().stores().join();
+    NamespaceInfo info = own.getNamespace().getInfo();
     return new ArchivedCluster(
         client.placement().clusterId(),
-        own.getNamespace().getInfo().getId(),
+        info.getId(),
+        info.getName(),
         own.getEpoch(),
         CopyRun.stateOf(client));
   }
 
   /** Returns another namespace of the same cluster. */
   ArchivedCluster in(NamespaceInfo other) {
-    return new ArchivedCluster(cluster, other.getId(), epoch, other.getCopy());
+    return new ArchivedCluster(cluster, other.getId(), other.getName(), epoch, other.getCopy());
   }
 
   /** Returns the id that the manifests of its backups have. */
@@ -50,33 +51,28 @@ record ArchivedCluster(long cluster, int namespace, ClusterEpoch epoch, InboundC
         predecessorsEnd);
   }
 
-  /**
-   * Returns the first revision of its own history; empty unless it descends from the cluster of the
-   * newest timeline, by a recovery or by a restore.
-   *
-   * @param earlier the other timelines. A cluster that was succeeded does not return by itself
-   */
-  OptionalLong branchesFrom(TimelineRecord newest, List<TimelineRecord> earlier) {
-    if (hasWritten(newest)) {
-      ClusterEpoch before = ClusterEpoch.newBuilder()
-          .setId(newest.epoch())
-          .setFirstRevision(newest.epochRevision())
-          .build();
-      return ClusterEpochs.follows(epoch, before)
-          ? OptionalLong.of(epoch.getFirstRevision())
-          : OptionalLong.empty();
-    }
-    return RestoredSource.of(copy).stream()
-        .filter(source -> isCopyOf(source, newest) && earlier.stream().noneMatch(this::hasWritten))
-        .mapToLong(source -> Math.max(source.revision() + 1, copy.getFirstRevision()))
-        .findFirst();
-  }
-
-  /** Returns whether a timeline is of this namespace, in any epoch. */
-  private boolean hasWritten(TimelineRecord timeline) {
-    return timeline.cluster() == 0
+  /** Returns whether this is the namespace of a timeline, after a recovery that has lost data. */
+  boolean isRecoveryOf(TimelineRecord timeline) {
+    boolean same = timeline.cluster() == 0
         ? timeline.keyspace().equals(Long.toHexString(cluster + namespace))
         : timeline.cluster() == cluster && timeline.namespace() == namespace;
+    return same
+        && ClusterEpochs.follows(
+            epoch,
+            ClusterEpoch.newBuilder()
+                .setId(timeline.epoch())
+                .setFirstRevision(timeline.epochRevision())
+                .build());
+  }
+
+  /**
+   * Returns the revision of a timeline from which it was restored; empty if it has another source.
+   */
+  OptionalLong restoredFrom(TimelineRecord timeline) {
+    return RestoredSource.of(copy).stream()
+        .filter(source -> isCopyOf(source, timeline))
+        .mapToLong(RestoredSource::revision)
+        .findFirst();
   }
 
   /** A snapshot file names the cluster without its epoch. */

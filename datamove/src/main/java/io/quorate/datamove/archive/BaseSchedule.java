@@ -40,6 +40,11 @@ final class BaseSchedule implements AutoCloseable {
   private long dueMillis;
   private int failures;
 
+  /** Whether no base backup that has begun so far leads to the newest changes. */
+  private boolean needed;
+
+  private boolean hasBase;
+
   /**
    * Deletes what interrupted processes left. The caller has the lock of the timeline.
    *
@@ -61,11 +66,19 @@ final class BaseSchedule implements AutoCloseable {
         .mapToLong(base -> base.manifest().takenMillis() + settings.baseEvery().toMillis())
         .max()
         .orElse(0);
+    this.hasBase = dueMillis > 0;
   }
 
-  /** Takes the next base backup as soon as possible. */
+  /** Takes the next base backup as soon as possible, since the changes have a gap. */
   void takeNow() {
     dueMillis = 0;
+    needed = true;
+    hasBase = false;
+  }
+
+  /** Returns whether a complete base backup leads to the newest changes. */
+  boolean hasBase() {
+    return hasBase;
   }
 
   /** Starts a base backup if one is due, and reports one that has ended. */
@@ -79,6 +92,7 @@ final class BaseSchedule implements AutoCloseable {
     if (running == null && now >= dueMillis) {
       lock.check();
       dueMillis = now + settings.baseEvery().toMillis();
+      needed = false;
       running = thread.submit(() -> take(lock));
     }
   }
@@ -87,6 +101,7 @@ final class BaseSchedule implements AutoCloseable {
     try {
       progress.accept("base backup of revision " + ended.get() + " complete");
       failures = 0;
+      hasBase = !needed;
     } catch (ExecutionException e) {
       Duration pause = FIRST_RETRY.multipliedBy(1L << Math.min(failures, MAX_DOUBLINGS));
       failures++;
@@ -105,14 +120,13 @@ final class BaseSchedule implements AutoCloseable {
     store.deleteIncompleteBases();
     long revision;
     try {
-      revision = new BackupLoop(
-              client,
-              store.nextBase(),
-              settings.parallel(),
-              settings.bytesPerSecond(),
-              ProgressListener.ofLines(message -> progress.accept("base backup: " + message)))
-          .run()
-          .revision();
+      BackupLoop backup = new BackupLoop(
+          client,
+          store.nextBase(),
+          settings.parallel(),
+          settings.bytesPerSecond(),
+          ProgressListener.ofLines(message -> progress.accept("base backup: " + message)));
+      revision = backup.runIfEmpty().orElseGet(backup::run).revision();
     } catch (RuntimeException e) {
       deleteAfter(e);
       throw e;

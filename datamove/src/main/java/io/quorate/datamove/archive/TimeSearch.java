@@ -4,6 +4,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,20 @@ final class TimeSearch {
               + last.modRevision() + " and " + next.modRevision());
     }
     return last.modRevision();
+  }
+
+  /**
+   * Returns the highest revision that the cluster may have had. It exceeds {@link #revision} if
+   * only other namespaces changed while the archive was not running.
+   */
+  long latestRevision() {
+    KeyValue last = Objects.requireNonNull(before);
+    KeyValue next = after;
+    return next != null
+            && timeOf(last).isBefore(time)
+            && Duration.between(timeOf(last), timeOf(next)).compareTo(PRECISION) > 0
+        ? next.modRevision()
+        : last.modRevision();
   }
 
   private static Instant timeOf(KeyValue checkpoint) {

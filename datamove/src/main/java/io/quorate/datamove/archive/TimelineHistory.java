@@ -9,10 +9,8 @@ import io.quorate.namespace.InboundCopies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -78,17 +76,88 @@ record TimelineHistory(FileStorage storage) {
    * @throws BackupException if the cluster must not continue the archive
    */
   int enter(ArchivedCluster cluster, int takeOver) {
+    if (InboundCopies.isClosed(cluster.copy())) {
+      throw new BackupException(InboundCopies.describe(cluster.copy())
+          + " has not finished here: start the archive afterwards");
+    }
     int newest = numbers().last();
     if (takeOver == newest && !isWrittenBy(newest, cluster)) {
-      int claimed =
-          claims().mapToInt(claim -> Integer.parseInt(claim.group(1))).max().orElse(0);
-      return begin(cluster.timeline(Math.max(newest, claimed) + 1, 0));
+      return takeOver(cluster);
     }
-    return tryEnter(cluster)
-        .orElseThrow(() -> InboundCopies.isClosed(cluster.copy())
-            ? new BackupException(InboundCopies.describe(cluster.copy())
-                + " has not finished here: start the archive afterwards")
-            : refusal(newest));
+    Optional<TimelineRecord> owner = owner(newest);
+    if (owner.isEmpty()) {
+      // Without a base backup, nothing says whose changes an earlier release has left here.
+      boolean isEmpty = TimelineStorage.of(storage, newest).list().isEmpty();
+      return begin(cluster.timeline(isEmpty ? newest : newest + 1, 0));
+    }
+    if (owner.get().keyspace().equals(cluster.keyspace())) {
+      return owner.get().cluster() == 0 ? begin(cluster.timeline(newest, 0)) : newest;
+    }
+    if (cluster.isRecoveryOf(owner.get()) || hasReplaced(cluster, owner.get())) {
+      return begin(cluster.timeline(newest + 1, fork(cluster)));
+    }
+    throw refusal(newest);
+  }
+
+  /**
+   * Continues the archive of a tenant after a failover, and returns false if it was not restored
+   * from this one.
+   */
+  boolean takeOverIfRestoredFrom(ArchivedCluster cluster) {
+    return isWrittenBy(numbers().last(), cluster) || (fork(cluster) > 0 && takeOver(cluster) > 0);
+  }
+
+  private int takeOver(ArchivedCluster cluster) {
+    int claimed =
+        claims().mapToInt(claim -> Integer.parseInt(claim.group(1))).max().orElse(0);
+    return begin(cluster.timeline(Math.max(numbers().last(), claimed) + 1, fork(cluster)));
+  }
+
+  /**
+   * Returns whether a restore has put a namespace in the place of the archived one. A clone has
+   * another name.
+   */
+  private boolean hasReplaced(ArchivedCluster cluster, TimelineRecord owner) {
+    return owner.cluster() == cluster.cluster()
+        && owner.namespace() != cluster.namespace()
+        && fork(cluster) > 0
+        && new ArchiveStore(TimelineStorage.of(storage, owner.number()))
+            .newestIndex()
+            .filter(index -> index.namespace().equals(cluster.name()))
+            .isPresent();
+  }
+
+  /**
+   * Returns the last archived revision that belongs to the history of a cluster; 0 if none does.
+   */
+  private long fork(ArchivedCluster cluster) {
+    try {
+      long shared = ArchiveView.of(storage).lastArchived();
+      int newest = numbers().last();
+      for (int number : numbers().descendingSet()) {
+        Optional<TimelineRecord> owner = owner(number);
+        if (owner.isEmpty()) {
+          break;
+        }
+        if (number == newest && cluster.isRecoveryOf(owner.get())) {
+          return Math.min(shared, cluster.epoch().getFirstRevision() - 1);
+        }
+        if (owner.get().cluster() == cluster.cluster()
+            && owner.get().namespace() == cluster.namespace()) {
+          // It returns after another cluster, and has a history of its own since its restore.
+          break;
+        }
+        OptionalLong restored = cluster.restoredFrom(owner.get());
+        if (restored.isPresent()) {
+          return Math.min(shared, restored.getAsLong());
+        }
+        shared = Math.min(shared, owner.get().predecessorsEnd());
+      }
+      return 0;
+    } catch (BackupException corrupt) {
+      // A take-over is the way out of corrupt timelines.
+      return 0;
+    }
   }
 
   private boolean isWrittenBy(int number, ArchivedCluster cluster) {
@@ -99,31 +168,6 @@ record TimelineHistory(FileStorage storage) {
     } catch (BackupException unreadable) {
       return false;
     }
-  }
-
-  /** Same as {@link #enter}, but returns nothing for a cluster that does not descend. */
-  OptionalInt tryEnter(ArchivedCluster cluster) {
-    NavigableSet<Integer> numbers = numbers();
-    int newest = numbers.last();
-    Optional<TimelineRecord> owner = owner(newest);
-    if (owner.isEmpty()) {
-      // Without a base backup, nothing says whose changes an earlier release has left here.
-      boolean isEmpty = TimelineStorage.of(storage, newest).list().isEmpty();
-      return OptionalInt.of(begin(cluster.timeline(isEmpty ? newest : newest + 1, 0)));
-    }
-    if (owner.get().keyspace().equals(cluster.keyspace())) {
-      return OptionalInt.of(
-          owner.get().cluster() == 0 ? begin(cluster.timeline(newest, 0)) : newest);
-    }
-    List<TimelineRecord> earlier = numbers.headSet(newest).stream()
-        .flatMap(number -> owner(number).stream())
-        .toList();
-    OptionalLong first = cluster.branchesFrom(owner.get(), earlier);
-    if (first.isEmpty()) {
-      return OptionalInt.empty();
-    }
-    long end = Math.min(first.getAsLong() - 1, ArchiveView.of(storage).lastArchived());
-    return OptionalInt.of(begin(cluster.timeline(newest + 1, end)));
   }
 
   private Optional<TimelineRecord> owner(int number) {
@@ -157,11 +201,11 @@ record TimelineHistory(FileStorage storage) {
   }
 
   private BackupException refusal(int newest) {
-    return new BackupException(storage
-        + " is the archive of another cluster, and this one does not descend from its newest timeline, "
-        + newest
-        + ". If a restored cluster has replaced this one, keep this one stopped. Otherwise use an empty directory,"
-        + " or add --take-over-timeline " + newest + " to end the archive of the other cluster");
+    return new BackupException(
+        storage
+            + " is the archive of another cluster or namespace, which writes timeline " + newest
+            + ". After a failover to this cluster, add --take-over-timeline " + newest
+            + " to end the archive of the other one. If a restored cluster has replaced this one, keep this one stopped. Otherwise use an empty directory");
   }
 
   /** Takes the lock of a timeline. Its check also fails when a later timeline has begun. */

@@ -22,7 +22,7 @@ final class UploadedChanges implements ChangeWriter {
   private static final long CHANGES_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Without changes, only the revision is recorded. */
-  private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long IDLE_NANOS = Duration.ofSeconds(15).toNanos();
 
   private static final int UPLOAD_BYTES = 8 << 20;
   private static final int IDLE_BYTES = 64 << 10;

@@ -116,7 +116,7 @@ final class AuthPlan {
     }
   }
 
-  private static <T> Set<T> without(Collection<T> all, Collection<T> removed) {
+  static <T> Set<T> without(Collection<T> all, Collection<T> removed) {
     Set<T> left = new LinkedHashSet<>(all);
     removed.forEach(left::remove);
     return left;

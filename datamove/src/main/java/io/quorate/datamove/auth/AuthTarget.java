@@ -1,10 +1,14 @@
 package io.quorate.datamove.auth;
 
 import io.quorate.auth.AuthImage;
+import io.quorate.auth.User;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.AuthClient;
 import io.quorate.datamove.transfer.CopyRun;
+import io.quorate.datamove.transfer.CopyScope;
+import io.quorate.namespace.InboundCopies;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.CopyChange;
@@ -16,8 +20,6 @@ import io.quorate.proto.etcd.AuthUserDeleteRequest;
 import io.quorate.proto.etcd.AuthUserListRequest;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Users, roles and authentication of the cluster that receives a copy. Thread-safe. Blocks. */
 public final class AuthTarget {
@@ -25,6 +27,7 @@ public final class AuthTarget {
   public static final String OR_WITHOUT_AUTH =
       "; --without-auth accepts a copy that every client can read and write";
 
+  private final QuorateClient client;
   private final AuthClient auth;
 
   /** The condition of every change of users and roles. */
@@ -35,6 +38,7 @@ public final class AuthTarget {
   }
 
   private AuthTarget(QuorateClient client, Optional<CopyChange> fence) {
+    this.client = client;
     this.auth = client.placement().auth();
     this.fence = fence;
   }
@@ -85,17 +89,52 @@ public final class AuthTarget {
             "the source requires authentication, which this cluster cannot enable: start every placement driver and store with --cluster-key FILE"
                 + OR_WITHOUT_AUTH);
       }
+      requireClosedCluster();
     }
+  }
+
+  /** Without authentication in {@code default}, every client is the operator of every tenant. */
+  private void requireClosedCluster() {
+    if (CopyScope.of(client).namespace().equals(NamespaceKeys.DEFAULT_NAME)) {
+      return;
+    }
+    try (QuorateClient operator = client.namespace(NamespaceKeys.DEFAULT_NAME)) {
+      if (!new AuthTarget(operator).isEnabled()
+          && !InboundCopies.isClosed(CopyRun.stateOf(operator))) {
+        throw new BackupException(
+            "the source requires authentication, which a namespace can only have if 'default' has it: enable it there first"
+                + OR_WITHOUT_AUTH);
+      }
+    }
+  }
+
+  /**
+   * Returns the names of those users of the target that the source lacks.
+   *
+   * @hidden
+   */
+  public List<String> otherUsers(AuthImage source) {
+    return List.copyOf(AuthPlan.without(users(), source.users().keySet()));
+  }
+
+  /**
+   * Returns whether the user exists without whom authentication cannot be enabled.
+   *
+   * @hidden
+   */
+  public boolean hasRoot() {
+    return users().contains(User.ROOT);
+  }
+
+  private List<String> users() {
+    return send(AdministerRequest.newBuilder()
+            .setUserList(AuthUserListRequest.getDefaultInstance()))
+        .getNamesList();
   }
 
   /** Returns the names of those users of the source that the target lacks. */
   public List<String> missingUsers(AuthImage source) {
-    List<String> present = send(AdministerRequest.newBuilder()
-            .setUserList(AuthUserListRequest.getDefaultInstance()))
-        .getNamesList();
-    Set<String> missing = new TreeSet<>(source.users().keySet());
-    present.forEach(missing::remove);
-    return List.copyOf(missing);
+    return List.copyOf(AuthPlan.without(source.users().keySet(), users()));
   }
 
   /** Adds the users and roles of the source, with exactly their grants. May be repeated. */

@@ -15,8 +15,11 @@ import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
 import io.quorate.concurrent.TokenBucket;
 import io.quorate.datamove.auth.AuthExport;
+import io.quorate.datamove.backup.NamespaceCopies.Listed;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.CopyRun;
+import io.quorate.datamove.transfer.CopyScope;
 import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
@@ -38,23 +41,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
- * Creates a backup of leases, users, roles, and all keys at one revision, which a GC barrier keeps
- * readable. It uses ordinary reads, so splits, replica moves and lost stores do not disturb it.
- * Used once. Blocks the caller's thread; its own threads read the data.
+ * Creates a backup. Of each namespace it has the leases, users, roles, and all keys at one
+ * revision, which a GC barrier keeps readable. It uses ordinary reads, so splits, replica moves and
+ * lost stores do not disturb it. Used once. Blocks the caller's thread; its own threads read the
+ * data.
  */
 @Api
 public final class BackupLoop {
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
   private final KvClient client;
+  private final FileStorage storage;
+  private final long bytesPerSecond;
   private final BackupStore store;
   private final int parallel;
   private final TokenBucket rate;
   private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
+  private final long startMillis = System.currentTimeMillis();
   private final AtomicLong keys = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
   /** Ids of all leases that keys are attached to. */
@@ -101,6 +109,8 @@ public final class BackupLoop {
       long bytesPerSecond,
       ProgressListener listener) {
     this.client = client;
+    this.storage = storage;
+    this.bytesPerSecond = bytesPerSecond;
     this.store = BackupStore.create(storage);
     this.parallel = parallel;
     this.rate = TokenBucket.pacing(bytesPerSecond);
@@ -110,10 +120,91 @@ public final class BackupLoop {
   }
 
   /**
-   * Runs the backup. If it throws {@link BackupException} or an exception of the client, there is
-   * no valid backup.
+   * Runs the backup, and returns the result of the client's namespace. It covers all namespaces
+   * unless the client has named one. If it throws {@link BackupException} or an exception of the
+   * client, the backup is not whole.
    */
   public Taken run() {
+    return runEach().requireWhole();
+  }
+
+  /**
+   * Same, but returns the tenants that it had to leave out.
+   *
+   * @hidden
+   */
+  public Copies<Taken> runEach() {
+    CopyScope scope = CopyScope.of(client);
+    Copied own = copy();
+    return scope.all()
+        ? withTenants(own)
+        : Copies.of(scope.namespace(), finish(own, UnaryOperator.identity()));
+  }
+
+  /**
+   * Backs up one tenant after the other. The manifest of {@code default} is written last, and
+   * completes the whole backup.
+   */
+  private Copies<Taken> withTenants(Copied ofDefault) {
+    List<Listed> all = retries.join(client.base().namespaces()::list).stream()
+        .map(status -> Listed.of(status.getInfo()))
+        .toList();
+    Copies<Taken> tenants = new Copies<>();
+    for (Listed one : all.subList(1, all.size())) {
+      tenants.attempt(one.name(), () -> {
+        try (QuorateClient tenant = client.base().namespace(one.name())) {
+          return new BackupLoop(
+                  tenant,
+                  storage.folder(BackupIndex.folder(one.name())),
+                  parallel,
+                  bytesPerSecond,
+                  listener)
+              .run();
+        }
+      });
+    }
+    List<Listed> copied =
+        all.stream().filter(one -> !tenants.leftOut().containsKey(one.name())).toList();
+    storage.sync();
+    return Copies.of(
+            NamespaceKeys.DEFAULT_NAME,
+            finish(ofDefault, index -> index.withOthers(copied, tenants.leftOut())))
+        .and(tenants);
+  }
+
+  /**
+   * Writes the backup of a namespace without keys, and does nothing if it has some. It holds no GC
+   * barrier, and so keeps no restore or migration from filling the namespace.
+   *
+   * @hidden
+   */
+  public Optional<Taken> runIfEmpty() {
+    BackupIndex index = index();
+    long keyspace = retries.join(client.base().placement()::keyspaceId);
+    RangeResult first = retries.join(() -> client.range(
+        KeyRange.ALL, RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withoutCount()));
+    if (!first.kvs().isEmpty()) {
+      return Optional.empty();
+    }
+    long revision = first.revision();
+    Map<Long, Long> leases = client.prefix().isEmpty()
+        ? retries.join(() -> LeaseListing.read(client.leases(), revision))
+        : Map.of();
+    Optional<AuthImage> auth = auth();
+    listener.onWriting();
+    Copied copied = new Copied(index, keyspace, revision, leases, List.of(store.writeAuth(auth)));
+    return Optional.of(finish(copied, UnaryOperator.identity()));
+  }
+
+  /** The files of a backup that lacks only its list of namespaces and its manifest. */
+  private record Copied(
+      BackupIndex index,
+      long keyspace,
+      long revision,
+      Map<Long, Long> leases,
+      List<Manifest.BackupFile> files) {}
+
+  private Copied copy() {
     try (BackupBarrier barrier = BackupBarrier.ofBackup(client.base())) {
       RangeOptions atRevision = RangeOptions.DEFAULT
           .at(barrier.revision())
@@ -124,7 +215,7 @@ public final class BackupLoop {
       Optional<AuthImage> auth = auth();
       List<KeyRange> parts = parts();
       long keyspace = retries.join(client.base().placement()::keyspaceId);
-      reportOtherNamespaces();
+      BackupIndex index = index();
       listener.onWriting();
       List<Callable<Manifest.BackupFile>> jobs = new ArrayList<>();
       for (int i = 0; i < parts.size(); i++) {
@@ -151,36 +242,38 @@ public final class BackupLoop {
       if (!client.prefix().isEmpty()) {
         leases.keySet().retainAll(named);
       }
-      Manifest manifest = new Manifest(
-          auth.isPresent() ? Manifest.FORMAT_WITH_AUTH : Manifest.FORMAT,
-          Long.toHexString(keyspace),
-          barrier.revision(),
-          System.currentTimeMillis(),
-          keys.get(),
-          leases.entrySet().stream()
-              .map(lease -> new Manifest.BackupLease(lease.getKey(), lease.getValue()))
-              .toList(),
-          files);
-      store.finish(manifest);
-      return new Taken(barrier.revision(), keys.get(), leases.size(), bytes.get(), parts.size());
+      return new Copied(index, keyspace, barrier.revision(), leases, files);
     }
   }
 
-  /** An archive or a program may have started before the first namespace was created. */
-  private void reportOtherNamespaces() {
-    if (client.prefix().isEmpty()
-        && retries
-                .join(client.base().placement()::stores)
-                .getNamespace()
-                .getInfo()
-                .getId()
-            == NamespaceKeys.DEFAULT) {
-      int others = retries.join(() -> client.base().namespaces().list()).size() - 1;
-      if (others > 0) {
-        progress.accept("this backup covers the namespace default; the " + others
-            + " other namespaces have their own backups only with --all-namespaces");
-      }
-    }
+  /** @param others adds the other namespaces, whose backups are complete */
+  private Taken finish(Copied copied, UnaryOperator<BackupIndex> others) {
+    List<Manifest.BackupFile> files = new ArrayList<>(copied.files());
+    files.add(store.writeIndex(others.apply(copied.index())));
+    store.finish(new Manifest(
+        Manifest.FORMAT_WITH_NAMESPACES,
+        Long.toHexString(copied.keyspace()),
+        copied.revision(),
+        startMillis,
+        keys.get(),
+        copied.leases().entrySet().stream()
+            .map(lease -> new Manifest.BackupLease(lease.getKey(), lease.getValue()))
+            .toList(),
+        files));
+    return new Taken(
+        copied.revision(),
+        keys.get(),
+        copied.leases().size(),
+        bytes.get(),
+        copied.files().size() - 1);
+  }
+
+  private BackupIndex index() {
+    return retries.call(() -> new BackupIndex(
+        CopyScope.of(client).namespace(),
+        CopyRun.stateOf(client.base()).getRun(),
+        List.of(),
+        Map.of()));
   }
 
   /** Returns the users and roles; empty if there are none. */

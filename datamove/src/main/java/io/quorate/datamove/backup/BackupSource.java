@@ -20,6 +20,24 @@ public interface BackupSource extends AutoCloseable {
    */
   Optional<AuthImage> auth();
 
+  /** Returns the namespace from which it was copied; empty if it does not record that. */
+  default Optional<String> namespace() {
+    return Optional.empty();
+  }
+
+  /** Returns whether it is only the first namespace of a copy that has further ones. */
+  default boolean hasOtherNamespaces() {
+    return false;
+  }
+
+  /**
+   * Returns the highest revision that clients of the copied cluster are known to have seen. An
+   * archive knows later ones than it restores.
+   */
+  default long newestRevision() {
+    return manifest().revision();
+  }
+
   /** Reads a complete file, and throws an exception if it does not match the manifest. */
   void verify(Manifest.BackupFile file);
 

@@ -8,6 +8,7 @@ import io.quorate.client.backup.BackupException;
 import io.quorate.client.backup.BackupRecords;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.StorageException;
+import io.quorate.datamove.transfer.CheckedJson;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -33,6 +34,7 @@ import java.util.zip.CRC32C;
 public final class BackupStore implements BackupSource {
   private static final int BUFFER_BYTES = 1 << 20;
   private static final String AUTH_FILE = "auth.qbk";
+  private static final String INDEX_FILE = "namespaces.json";
   private static final String OTHER_COPY = "; use another copy";
 
   private final FileStorage storage;
@@ -103,15 +105,43 @@ public final class BackupStore implements BackupSource {
 
   @Override
   public Optional<AuthImage> auth() {
-    return manifest().files().stream()
-        .filter(file -> file.kind().equals(Manifest.BackupFile.AUTH))
-        .findFirst()
-        .map(file -> {
-          verify(file);
-          List<KeyValue> records = new ArrayList<>();
-          readBlocks(file, records::addAll);
-          return records.isEmpty() ? AuthImage.EMPTY : BackupRecords.authImage(records.get(0));
-        });
+    return file(Manifest.BackupFile.AUTH).map(file -> {
+      verify(file);
+      List<KeyValue> records = new ArrayList<>();
+      readBlocks(file, records::addAll);
+      return records.isEmpty() ? AuthImage.EMPTY : BackupRecords.authImage(records.get(0));
+    });
+  }
+
+  private Optional<Manifest.BackupFile> file(String kind) {
+    return manifest().files().stream().filter(file -> file.kind().equals(kind)).findFirst();
+  }
+
+  /**
+   * Returns its namespaces; empty if release 0.9 or an earlier one has written it.
+   *
+   * @hidden
+   */
+  public Optional<BackupIndex> index() {
+    return file(Manifest.BackupFile.NAMESPACES).map(file -> {
+      verify(file);
+      try {
+        return CheckedJson.read(storage, file.name(), BackupIndex.class);
+      } catch (IOException e) {
+        throw new BackupException(
+            "cannot read " + storage + "/" + file.name() + ": " + e.getMessage() + OTHER_COPY, e);
+      }
+    });
+  }
+
+  @Override
+  public Optional<String> namespace() {
+    return index().map(BackupIndex::namespace);
+  }
+
+  @Override
+  public boolean hasOtherNamespaces() {
+    return index().filter(BackupIndex::hasTenants).isPresent();
   }
 
   @Override
@@ -160,6 +190,13 @@ public final class BackupStore implements BackupSource {
     try (Writer file = write(AUTH_FILE)) {
       auth.ifPresent(image -> file.append(BackupBlock.encode(List.of(BackupRecords.auth(image)))));
       return file.finish(Manifest.BackupFile.AUTH);
+    }
+  }
+
+  Manifest.BackupFile writeIndex(BackupIndex index) {
+    try (Writer file = new Writer(INDEX_FILE, storage.create(INDEX_FILE))) {
+      file.append(CheckedJson.encode(index));
+      return file.finish(Manifest.BackupFile.NAMESPACES);
     }
   }
 

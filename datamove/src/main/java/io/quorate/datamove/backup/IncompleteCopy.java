@@ -33,15 +33,19 @@ public final class IncompleteCopy {
 
   /**
    * Opens the namespace of a client with the keys that it has. A process that still copies is
-   * refused from then on. Authentication stays as it is. May be repeated after a failure.
+   * refused from then on. If the source of a restore required authentication, the namespace does so
+   * too. May be repeated after a failure.
    *
+   * @param withoutAuth whether to leave authentication as it is
    * @return the copy that was given up
    */
-  public static InboundCopy open(QuorateClient target, Consumer<String> progress) {
+  public static InboundCopy open(
+      QuorateClient target, boolean withoutAuth, Consumer<String> progress) {
     InboundCopy copy = CopyRun.stateOf(target);
     if (!InboundCopies.isClosed(copy)) {
       throw new BackupException("no restore or migration is unfinished here");
     }
+    boolean enablesAuth = !withoutAuth && needsAuth(target, copy);
     try (CopyRun run = CopyRun.begin(target, copy, copy.toBuilder(), progress)) {
       QuorateClient client = run.client();
       if (copy.getMigration()) {
@@ -54,9 +58,36 @@ public final class IncompleteCopy {
       }
       LeaseGrants.releaseAll(client);
       CopyRun.releaseMigrationBarriers(client);
-      run.giveUp();
+      if (enablesAuth) {
+        new AuthTarget(target).enableWith(run.abandonment());
+        progress.accept("authentication is enabled, with the users of the source");
+      } else {
+        run.giveUp();
+      }
     }
     return copy;
+  }
+
+  /** A restore adds the users before the keys, so only a rebuild of PD leaves keys without them. */
+  private static boolean needsAuth(QuorateClient target, InboundCopy copy) {
+    AuthTarget auth = new AuthTarget(target);
+    if (copy.getMigration()
+        || copy.getWithoutAuth()
+        || copy.getSource().isEmpty()
+        || auth.isEnabled()) {
+      return false;
+    }
+    if (auth.hasRoot()) {
+      return true;
+    }
+    try (QuorateClient client = CopyClients.ofAnyRun(target)) {
+      if (RestoreLoop.hasKeys(client, KeyRange.ALL)) {
+        throw new BackupException(
+            "the source may require authentication, and its users are missing: restore them with --resume"
+                + AuthTarget.OR_WITHOUT_AUTH);
+      }
+    }
+    return false;
   }
 
   /**
@@ -98,6 +129,7 @@ public final class IncompleteCopy {
       retries.run(() -> Compaction.upTo(client, client.snapshot().join().revision()));
       retries.run(run::forgetSource);
     }
+    DiskRelief.run(target, progress);
   }
 
   /** The next restore would leave these users their passwords and roles. */

@@ -30,14 +30,14 @@ public record Manifest(
     List<BackupLease> leases,
     List<BackupFile> files) {
   public static final String NAME = "manifest.json";
-  /** Format of a backup without users and roles, which all versions read. */
+  /** The oldest format. Format 3 adds users and roles. */
   public static final int FORMAT = 2;
 
   /**
-   * Format of a backup with users or roles. Older versions refuse it, since they would restore it
-   * without them.
+   * The format that is written. It adds the list of namespaces. Older versions refuse it, since
+   * they would restore it without its tenants.
    */
-  static final int FORMAT_WITH_AUTH = 3;
+  static final int FORMAT_WITH_NAMESPACES = 4;
 
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
 
@@ -57,6 +57,9 @@ public record Manifest(
 
     /** Kind of the file with the users and roles. It has no block if there are none. */
     static final String AUTH = "auth";
+
+    /** Kind of the file with the {@link BackupIndex}. */
+    static final String NAMESPACES = "namespaces";
   }
 
   /**
@@ -88,9 +91,9 @@ public record Manifest(
     }
     try {
       int format = MAPPER.readTree(lines[0]).path("format").asInt();
-      if (format != FORMAT && format != FORMAT_WITH_AUTH) {
+      if (format < FORMAT || format > FORMAT_WITH_NAMESPACES) {
         throw new BackupException("the backup has format " + format + ", this version reads "
-            + FORMAT + " and " + FORMAT_WITH_AUTH + ": use the version that wrote it");
+            + FORMAT + " to " + FORMAT_WITH_NAMESPACES + ": use the version that wrote it");
       }
       Manifest manifest = MAPPER.readValue(lines[0], Manifest.class);
       // A path could name a file in the backup of another tenant.

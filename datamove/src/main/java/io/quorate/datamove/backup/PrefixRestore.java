@@ -2,10 +2,12 @@ package io.quorate.datamove.backup;
 
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
+import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
+import io.quorate.client.TxnOp;
 import io.quorate.client.backup.BackupException;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TokenBucket;
@@ -88,9 +90,6 @@ public final class PrefixRestore {
       Bytes into,
       RestoreOptions options,
       ProgressListener listener) {
-    if (options.bumpRevision() > 0) {
-      throw new IllegalArgumentException("--bump-revision cannot be used with --prefix");
-    }
     this.client = client;
     this.source = source;
     this.prefix = prefix;
@@ -107,6 +106,7 @@ public final class PrefixRestore {
    * already has keys.
    */
   public long run() {
+    RestoreTarget.require(client, source, /* whole= */ false);
     if (!options.resume() && RestoreLoop.hasKeys(client, KeyRange.prefix(into))) {
       throw new BackupException(
           "the cluster already has keys with the prefix " + into
@@ -118,6 +118,11 @@ public final class PrefixRestore {
       throw AuthTarget.openTarget();
     }
     BackupCheck.checksums(source, BackupJobs.parallel(options.parallel(), client.base()), progress);
+    if (options.resume()) {
+      PrefixResume resume = new PrefixResume(client, KeyRange.prefix(into));
+      read(kvs -> resume.compare(kvs, retries));
+      resume.finish(retries);
+    }
     source.manifest().leases().forEach(lease -> unnamed.put(lease.id(), lease.ttlSeconds()));
     // The number of keys with the prefix is not known in advance.
     Progress done = new Progress(() -> CompletableFuture.completedFuture(0L));
@@ -132,18 +137,27 @@ public final class PrefixRestore {
   }
 
   private Long putAll() {
-    Batcher<KeyValue> puts =
-        new Batcher<>(PUTS_AT_ONCE, BYTES_AT_ONCE, KeyBatches::bytes, this::put);
+    read(this::put);
+    return keys.get();
+  }
+
+  /** Passes on the keys with the prefix in batches, under their names in the target. */
+  private void read(Consumer<List<KeyValue>> each) {
+    Batcher<KeyValue> batches = new Batcher<>(PUTS_AT_ONCE, BYTES_AT_ONCE, KeyBatches::bytes, each);
     for (Manifest.BackupFile file : source.manifest().files()) {
       source.read(
           file,
           kvs -> kvs.stream()
               .filter(kv -> kv.key().startsWith(prefix))
-              .forEach(kv -> puts.add(
-                  into.equals(prefix) ? kv : new KeyValue(kv.key(), kv.value(), 0, 0, 0, 0))));
+              .map(this::moved)
+              .forEach(batches::add));
     }
-    puts.flush();
-    return keys.get();
+    batches.flush();
+  }
+
+  private KeyValue moved(KeyValue kv) {
+    Bytes key = into.concat(kv.key().slice(prefix.length(), kv.key().length()));
+    return into.equals(prefix) ? kv : new KeyValue(key, kv.value(), 0, 0, 0, 0);
   }
 
   private void put(List<KeyValue> kvs) {
@@ -171,16 +185,21 @@ public final class PrefixRestore {
     });
   }
 
+  /** A key that a client has written meanwhile stays. */
   private CompletableFuture<?> put(KeyValue kv) {
-    Bytes key = into.concat(kv.key().slice(prefix.length(), kv.key().length()));
-    return client.put(key, kv.value(), kv.putOptions()).handle((done, failure) -> {
-      // A lease that ended meanwhile would have deleted the key.
-      if (failure == null
-          || (Futures.cause(failure) instanceof RefusedException refused
-              && refused.code() == RefusalCode.LEASE_NOT_FOUND)) {
-        return true;
-      }
-      throw KeyBatches.explained(new CompletionException(Futures.cause(failure)), key);
-    });
+    return client
+        .txn()
+        .when(Compare.absent(kv.key()))
+        .then(TxnOp.put(kv.key(), kv.value(), kv.putOptions()))
+        .commit()
+        .handle((done, failure) -> {
+          // A lease that ended meanwhile would have deleted the key.
+          if (failure != null
+              && !(Futures.cause(failure) instanceof RefusedException refused
+                  && refused.code() == RefusalCode.LEASE_NOT_FOUND)) {
+            throw KeyBatches.explained(new CompletionException(Futures.cause(failure)), kv.key());
+          }
+          return true;
+        });
   }
 }

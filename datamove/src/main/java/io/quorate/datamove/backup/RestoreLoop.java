@@ -115,7 +115,12 @@ public final class RestoreLoop {
       long bytesPerSecond,
       boolean resume,
       Consumer<String> progress) {
-    this(client, from, new RestoreOptions(parallel, bytesPerSecond, resume, 0, false), progress);
+    this(
+        client,
+        from,
+        new RestoreOptions(
+            parallel, bytesPerSecond, resume, RestoreOptions.DEFAULT.bumpRevision(), false),
+        progress);
   }
 
   /**
@@ -157,6 +162,7 @@ public final class RestoreLoop {
    */
   public Restored run() {
     Manifest manifest = source.manifest();
+    RestoreTarget.require(cluster, source, /* whole= */ true);
     String name = RestoreStart.sourceOf(manifest);
     RestoreStart.Target found = inspect();
     RestoreStart start = RestoreStart.of(found, name, options.resume());
@@ -174,6 +180,7 @@ public final class RestoreLoop {
    * @hidden
    */
   public void check() {
+    RestoreTarget.require(cluster, source, /* whole= */ true);
     RestoreStart.Target found = inspect();
     if (InboundCopies.isClosed(found.copy())) {
       return;
@@ -194,6 +201,8 @@ public final class RestoreLoop {
   private void run(RestoreStart start, InboundCopy found, String name) {
     InboundCopy.Builder own = InboundCopy.newBuilder()
         .setSource(name)
+        .setWithoutAuth(
+            options.withoutAuth() || source.auth().filter(AuthImage::enabled).isEmpty())
         .setPhase(found.getPhase() == Phase.COPIED ? Phase.COPIED : Phase.COPYING);
     try (BackupBarrier barrier = BackupBarrier.ofRestore(cluster)) {
       try (CopyRun run = begin(start, found, own, barrier)) {
@@ -345,6 +354,10 @@ public final class RestoreLoop {
     writing = true;
     listener.onWriting();
     retries.run(() -> AuthTarget.of(run).copy(auth));
+    List<String> others = auth.enabled() ? retries.call(() -> target.otherUsers(auth)) : List.of();
+    if (!others.isEmpty()) {
+      progress.accept("the target keeps its own users " + String.join(", ", others));
+    }
     auth.users().values().stream()
         .filter(user -> PasswordHashes.isTooCostly(user.passwordHash()))
         .forEach(user -> progress.accept("warning: the password of user " + user.name()

@@ -1,6 +1,7 @@
 package io.quorate.datamove.backup;
 
 import io.quorate.api.Api;
+import io.quorate.model.ClusterEpochs;
 
 /**
  * Options of a restore. Start with {@link #DEFAULT} and change what is needed.
@@ -19,8 +20,9 @@ public record RestoreOptions(
   /** Leaves room for the revisions that follow. */
   private static final long BUMP_MAX = 1L << 50;
 
-  /** Four files at a time, without a rate limit, into an empty target. */
-  public static final RestoreOptions DEFAULT = new RestoreOptions(4, 0, false, 0, false);
+  /** Four files at a time, without a rate limit, into an empty target, a billion revisions on. */
+  public static final RestoreOptions DEFAULT =
+      new RestoreOptions(4, 0, false, ClusterEpochs.REVISION_GAP, false);
 
   public RestoreOptions {
     if (bumpRevision < 0 || bumpRevision > BUMP_MAX) {

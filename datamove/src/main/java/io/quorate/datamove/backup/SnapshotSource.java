@@ -38,7 +38,7 @@ public final class SnapshotSource implements BackupSource {
   @GuardedBy("this")
   private @Nullable Content content;
 
-  private record Content(Manifest manifest, Optional<AuthImage> auth) {}
+  private record Content(Manifest manifest, Optional<AuthImage> auth, Optional<String> namespace) {}
 
   public SnapshotSource(Path file) {
     this(file, UNKNOWN_LEASE_TTL);
@@ -75,6 +75,11 @@ public final class SnapshotSource implements BackupSource {
     return content().auth();
   }
 
+  @Override
+  public Optional<String> namespace() {
+    return content().namespace();
+  }
+
   /** Reads the file once, to find the leases that keys name. */
   private synchronized Content content() {
     Content known = content;
@@ -82,13 +87,15 @@ public final class SnapshotSource implements BackupSource {
       long bytes = FileChecksum.verifySha256(file, progress);
       KeyCensus census = new KeyCensus();
       List<AuthImage> auth = new ArrayList<>(1);
+      List<String> namespace = new ArrayList<>(1);
       SnapshotFile.Head head = readBlocks(records -> records.forEach(record -> {
         if (BackupRecords.isAuth(record)) {
           auth.add(BackupRecords.authImage(record));
         } else if (BackupRecords.isLease(record)) {
           census.addLease(record.lease(), BackupRecords.ttlSeconds(record));
         } else {
-          census.add(record);
+          BackupRecords.namespaceOf(record)
+              .ifPresentOrElse(namespace::add, () -> census.add(record));
         }
       }));
       // A lease that a snapshot with records does not list ended while it was taken.
@@ -107,7 +114,8 @@ public final class SnapshotSource implements BackupSource {
                   census.keys(),
                   bytes,
                   0))),
-          auth.stream().findFirst());
+          auth.stream().findFirst(),
+          namespace.stream().findFirst());
       content = known;
     }
     return known;

@@ -14,6 +14,7 @@ import io.quorate.datamove.transfer.KeyTotal;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.KeyRange;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,6 +46,11 @@ public final class FeedRunner {
   /** A feed counts as stalled if its next batch is overdue by this time. */
   private static final Duration OVERDUE = Duration.ofSeconds(8);
 
+  /**
+   * Longer than the pause between two retries, so that a sink that keeps failing stays unhealthy.
+   */
+  private static final Duration RECOVERY = Duration.ofSeconds(15);
+
   /** Time for the parts to finish their requests when the feed ends. */
   private static final Duration STOP = Duration.ofSeconds(30);
 
@@ -58,7 +64,8 @@ public final class FeedRunner {
   private final Progress copy = new Progress(this::countKeys);
   private CompletableFuture<OracleState> measure = new CompletableFuture<>();
   private Optional<Long> newest = Optional.empty();
-  private volatile long behind;
+  private volatile long behind = Long.MAX_VALUE;
+  private volatile long recoveredNanos = System.nanoTime();
 
   /**
    * Creates a runner without parts.
@@ -81,7 +88,8 @@ public final class FeedRunner {
   }
 
   /**
-   * Returns the number of revisions that are not stored yet, measured once a second. Thread-safe.
+   * Returns the number of revisions that are not stored yet, measured once a second;
+   * {@link Long#MAX_VALUE} while it is unknown. Thread-safe.
    */
   public long behind() {
     return behind;
@@ -106,12 +114,7 @@ public final class FeedRunner {
       ranges.addAll(parts);
       for (int i = 0; i < parts.size(); i++) {
         ChangeSinkLoop loop = new ChangeSinkLoop(
-            client,
-            part(i),
-            ReportingSink.of(sinks.get(i), listener),
-            options,
-            failure ->
-                listener.onLine("storing changes failed and is retried: " + failure.getMessage()));
+            client, part(i), ReportingSink.of(sinks.get(i), listener), options, this::onRetry);
         loops.add(loop);
         var unused = running.submit(() -> {
           loop.run();
@@ -123,6 +126,11 @@ public final class FeedRunner {
       threads.shutdownNow();
       threads.awaitTermination(STOP.toSeconds(), TimeUnit.SECONDS);
     }
+  }
+
+  private void onRetry(IOException failure) {
+    recoveredNanos = System.nanoTime() + RECOVERY.toNanos();
+    listener.onLine("storing changes failed and is retried: " + failure.getMessage());
   }
 
   private ChangeFeedOptions part(int index) {
@@ -147,6 +155,7 @@ public final class FeedRunner {
         continue;
       }
       measure();
+      reportLag();
       if (System.nanoTime() - reportedNanos >= REPORT_EVERY.toNanos()) {
         reportedNanos = System.nanoTime();
         long copied = loops.stream().mapToLong(ChangeSinkLoop::copiedKeys).sum();
@@ -175,11 +184,6 @@ public final class FeedRunner {
     if (measure.isDone()) {
       try {
         newest = Optional.of(measure.join().revision());
-        FeedStatus status = status("");
-        behind = status.revision() == 0 ? 0 : status.behind();
-        if (FeedStatus.isCopied(status.parts())) {
-          listener.onFollowing(status.revision(), behind);
-        }
       } catch (CompletionException e) {
         if (!Outage.isTemporary(e)) {
           throw e;
@@ -188,6 +192,26 @@ public final class FeedRunner {
       }
       measure = client.base().placement().oracle().current();
     }
+  }
+
+  private void reportLag() {
+    FeedStatus status = status("");
+    if (System.nanoTime() - recoveredNanos < 0) {
+      reportUnknownLag("storing changes has failed");
+    } else if (!status.isFollowing()) {
+      reportUnknownLag(
+          FeedStatus.isCopied(status.parts()) || status.stalled().isPresent()
+              ? status.text("stored")
+              : "the initial copy is not complete");
+    } else {
+      behind = status.behind();
+      listener.onFollowing(status.revision(), status.behind());
+    }
+  }
+
+  private void reportUnknownLag(String reason) {
+    behind = Long.MAX_VALUE;
+    listener.onLagUnknown(reason);
   }
 
   private List<Optional<Checkpoint>> stored() {

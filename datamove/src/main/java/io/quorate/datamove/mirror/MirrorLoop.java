@@ -84,11 +84,11 @@ public final class MirrorLoop {
 
   /**
    * Returns the number of revisions of the source that are not in the target yet, measured once a
-   * second.
+   * second; {@link Long#MAX_VALUE} while it is unknown.
    */
   public long behind() {
     FeedRunner running = runner;
-    return running == null ? 0 : running.behind();
+    return running == null ? Long.MAX_VALUE : running.behind();
   }
 
   /**

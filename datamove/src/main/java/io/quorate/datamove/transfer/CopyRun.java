@@ -156,8 +156,13 @@ public final class CopyRun implements AutoCloseable {
   /** Opens the namespace, which is no copy of the source. May be repeated. */
   public void giveUp() {
     if (hasClosed()) {
-      apply(change(state, state.toBuilder().setPhase(Phase.OPEN).clearSource().build()));
+      apply(abandonment());
     }
+  }
+
+  /** Returns the change that {@link #giveUp} applies. */
+  public CopyChange abandonment() {
+    return change(state, state.toBuilder().setPhase(Phase.OPEN).clearSource().build());
   }
 
   /** Leaves the closed namespace to a restore of any source. May be repeated. */

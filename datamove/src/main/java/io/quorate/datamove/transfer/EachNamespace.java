@@ -59,12 +59,14 @@ public final class EachNamespace {
    * The namespaces of the cluster.
    *
    * @param waiting names of those that have no transfer yet
+   * @param revision the newest one after they were listed
    */
-  public record Listing(List<NamespaceInfo> covered, List<String> waiting) {}
+  public record Listing(List<NamespaceInfo> covered, List<String> waiting, long revision) {}
 
   private final QuorateClient operator;
   private final Transfer transfer;
   private final Consumer<String> lines;
+  private final boolean includesEmpty;
   /** By label, so that a renamed namespace begins a new transfer. */
   private final Map<String, Future<?>> running = new ConcurrentHashMap<>();
 
@@ -74,6 +76,21 @@ public final class EachNamespace {
   private final Map<Integer, Long> failedAtNanos = new ConcurrentHashMap<>();
 
   public EachNamespace(QuorateClient operator, Consumer<String> lines, Transfer transfer) {
+    this(operator, lines, transfer, false);
+  }
+
+  /**
+   * Returns one that covers each namespace from its creation on. Its transfer must not keep a
+   * restore from filling an empty namespace.
+   */
+  public static EachNamespace includingEmpty(
+      QuorateClient operator, Consumer<String> lines, Transfer transfer) {
+    return new EachNamespace(operator, lines, transfer, true);
+  }
+
+  private EachNamespace(
+      QuorateClient operator, Consumer<String> lines, Transfer transfer, boolean includesEmpty) {
+    this.includesEmpty = includesEmpty;
     this.operator = operator;
     this.lines = lines;
     this.transfer = transfer;
@@ -103,7 +120,7 @@ public final class EachNamespace {
     }
     try {
       while (true) {
-        list().map(all -> cover(all, covered)).ifPresent(now -> {
+        list(covered).ifPresent(now -> {
           onListed.accept(now);
           follow(now.covered());
         });
@@ -124,9 +141,11 @@ public final class EachNamespace {
     return failedAtNanos.values().stream().anyMatch(at -> at - since > 0);
   }
 
-  private Optional<List<NamespaceStatus>> list() {
+  private Optional<Listing> list(Set<Integer> covered) {
     try {
-      return Optional.of(operator.namespaces().list().join());
+      List<NamespaceStatus> all = operator.namespaces().list().join();
+      return Optional.of(
+          cover(all, covered, operator.placement().oracle().current().join().revision()));
     } catch (CompletionException e) {
       if (!Outage.isTemporary(Futures.cause(e))) {
         throw e;
@@ -141,19 +160,20 @@ public final class EachNamespace {
    * A new namespace is covered from its first key on. Before, its transfer would make a restore
    * into it fail.
    */
-  private static Listing cover(List<NamespaceStatus> all, Set<Integer> covered) {
+  private Listing cover(List<NamespaceStatus> all, Set<Integer> covered, long revision) {
     all.stream()
         .filter(status -> status.getKeys() > 0 && !status.getInfo().getRestoring())
         .forEach(status -> covered.add(status.getInfo().getId()));
     Predicate<NamespaceInfo> isCovered =
-        info -> covered.contains(info.getId()) && !info.getOpening();
+        info -> includesEmpty || (covered.contains(info.getId()) && !info.getOpening());
     List<NamespaceInfo> regular = all.stream()
         .map(NamespaceStatus::getInfo)
         .filter(info -> !isStaging(info, all))
         .toList();
     return new Listing(
         regular.stream().filter(isCovered).toList(),
-        regular.stream().filter(isCovered.negate()).map(NamespaceInfo::getName).toList());
+        regular.stream().filter(isCovered.negate()).map(NamespaceInfo::getName).toList(),
+        revision);
   }
 
   private static boolean isStaging(NamespaceInfo info, List<NamespaceStatus> all) {
@@ -173,7 +193,7 @@ public final class EachNamespace {
       }
     });
     for (NamespaceInfo info : covered.stream()
-        .filter(one -> !running.containsKey(label(one)))
+        .filter(one -> !one.getOpening() && !running.containsKey(label(one)))
         .limit(STARTS_PER_POLL)
         .toList()) {
       FutureTask<Boolean> job = new FutureTask<>(() -> repeat(info), true);

@@ -45,4 +45,10 @@ public interface ProgressListener {
    * @param behind number of later revisions of the source
    */
   default void onFollowing(long revision, long behind) {}
+
+  /**
+   * Called instead of {@link #onFollowing} while the lag is unknown: during the copy, and while the
+   * source or the destination fails or does not respond.
+   */
+  default void onLagUnknown(String reason) {}
 }

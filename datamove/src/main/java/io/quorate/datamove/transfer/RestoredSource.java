@@ -24,8 +24,17 @@ public record RestoredSource(long keys, long revision, String cluster) {
 
   /** Returns the source from which an open namespace was restored, if there is one. */
   public static Optional<RestoredSource> of(InboundCopy copy) {
-    Matcher parts = TEXT.matcher(copy.getSource());
-    return InboundCopies.isClosed(copy) || !parts.matches()
+    return InboundCopies.isClosed(copy) ? Optional.empty() : parse(copy.getSource());
+  }
+
+  /** Returns the revision with which a restore has begun or finished a namespace; 0 if none has. */
+  public static long revisionOf(InboundCopy copy) {
+    return parse(copy.getSource()).map(RestoredSource::revision).orElse(0L);
+  }
+
+  private static Optional<RestoredSource> parse(String text) {
+    Matcher parts = TEXT.matcher(text);
+    return !parts.matches()
         ? Optional.empty()
         : Optional.of(new RestoredSource(
             Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)), parts.group(3)));

@@ -1,6 +1,7 @@
 package io.quorate.datamove.transfer;
 
 import io.quorate.api.Internal;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
@@ -119,14 +120,19 @@ public final class TargetHistory {
 
   /** Returns the keys that were deleted since the last compaction, each with its last deletion. */
   public Map<Bytes, Long> deletions() {
-    OracleState now = client.placement().oracle().current().join();
+    return deletions(client, KeyRange.ALL, FIRST_REVISION);
+  }
+
+  /** Same, for a range and from a revision on. */
+  public static Map<Bytes, Long> deletions(KvClient client, KeyRange range, long from) {
+    OracleState now = client.base().placement().oracle().current().join();
     Deletions found = new Deletions(now.revision());
     WatchOptions options = WatchOptions.DEFAULT
-        .from(Math.max(FIRST_REVISION, now.compacted()))
+        .from(Math.max(from, now.compacted()))
         .withoutPuts()
         .withFragments()
         .withProgressEvery(POLL);
-    Watch watch = client.watch(KeyRange.ALL, options, found);
+    Watch watch = client.watch(range, options, found);
     try {
       return found.result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {

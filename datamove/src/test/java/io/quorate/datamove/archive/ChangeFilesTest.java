@@ -92,8 +92,10 @@ class ChangeFilesTest {
       assertThat(out.sync()).isEqualTo(2);
       assertThat(storage.list()).extracting(Entry::name).containsExactly("changes-0-2.qca");
       out.append(List.of(ArchiveRecord.checkpoint(3, 0)));
-      nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+      nanos.addAndGet(Duration.ofMillis(14_999).toNanos());
       assertThat(out.sync()).as("without a change").isEqualTo(2);
+      nanos.addAndGet(Duration.ofMillis(1).toNanos());
+      assertThat(out.sync()).isEqualTo(3);
     }
     assertThat(storage.list()).hasSize(2);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
+import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.EmptyBackup;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
@@ -15,6 +16,7 @@ import io.quorate.proto.InboundCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +43,7 @@ class TimelineHistoryTest {
   }
 
   private static ArchivedCluster cluster(long id, InboundCopy copy) {
-    return new ArchivedCluster(id, 0, ClusterEpoch.getDefaultInstance(), copy);
+    return new ArchivedCluster(id, 0, "default", ClusterEpoch.getDefaultInstance(), copy);
   }
 
   private static ArchivedCluster restored(long id, ArchivedCluster from, long revision) {
@@ -49,6 +51,7 @@ class TimelineHistoryTest {
         id,
         InboundCopy.newBuilder()
             .setSource(new RestoredSource(1, revision, from.keyspace()).text())
+            .setFirstRevision(revision + 1_000_000_000)
             .build());
   }
 
@@ -56,6 +59,7 @@ class TimelineHistoryTest {
     return new ArchivedCluster(
         before.cluster(),
         0,
+        "default",
         ClusterEpoch.newBuilder()
             .setId(epoch)
             .setFirstRevision(first)
@@ -87,7 +91,9 @@ class TimelineHistoryTest {
 
   private List<String> keys(long revision, int timeline) {
     List<String> keys = new ArrayList<>();
-    try (ArchiveSource source = ArchiveSource.at(storage, revision, timeline)) {
+    try (BackupSource source = ArchiveContents.at(
+            storage, new ArchivePoint(revision, Optional.empty(), timeline, false))
+        .open("default", 0)) {
       source
           .manifest()
           .files()
@@ -113,7 +119,7 @@ class TimelineHistoryTest {
     archive(1, OLD, 10, 13);
     ArchivedCluster standby = restored(0xb0, OLD, 12);
     try (FileStorage.WriterLock frozen = history.lock(1, "lock")) {
-      assertThat(history.enter(standby, 0)).isEqualTo(2);
+      assertThat(history.enter(standby, 1)).isEqualTo(2);
       history.lock(2, "lock").close();
       assertThatThrownBy(frozen::check).isInstanceOf(LockLostException.class);
     }
@@ -137,13 +143,14 @@ class TimelineHistoryTest {
   }
 
   @Test
-  void onlyADescendantOfTheNewestClusterContinues() {
+  void anotherClusterContinuesOnlyByATakeOver() {
     archive(1, OLD, 10, 13);
     assertRefused(cluster(0xc0, InboundCopy.getDefaultInstance()));
     assertThat(history.enter(OLD, 0)).isOne();
 
     ArchivedCluster standby = restored(0xb0, OLD, 13);
-    assertThat(history.enter(standby, 0)).isEqualTo(2);
+    assertRefused(standby);
+    assertThat(history.enter(standby, 1)).isEqualTo(2);
     assertRefused(OLD);
     assertRefused(recovered(OLD, 1, 1_000));
     assertRefused(restored(0xc0, OLD, 13));
@@ -159,10 +166,31 @@ class TimelineHistoryTest {
   }
 
   @Test
+  void aClusterThatWasRestoredFromAnEarlierTimelineSharesOnlyThatHistory() {
+    history.enter(OLD, 0);
+    archive(1, OLD, 10, 15);
+    ArchivedCluster abandoned = restored(0xb0, OLD, 14);
+    history.enter(abandoned, 1);
+    archive(2, abandoned, 100, 102);
+    ArchivedCluster earlier = restored(0xc0, OLD, 12);
+    history.enter(earlier, 2);
+    archive(3, earlier, 200, 201);
+
+    assertThat(ArchiveCheck.run(storage).restorable())
+        .containsExactly(new ArchiveCheck.Range(10, 12), new ArchiveCheck.Range(200, 201));
+    assertThatThrownBy(() -> ArchiveSource.revisionAt(storage, Instant.ofEpochMilli(300)))
+        .hasMessageContaining("ends at");
+    assertThat(ArchiveSource.revisionAt(storage, Instant.ofEpochMilli(101))).isEqualTo(12);
+    try (ArchiveSource source = ArchiveSource.at(storage, 11)) {
+      assertThat(source.newestRevision()).isEqualTo(201);
+    }
+  }
+
+  @Test
   void aClaimWithoutARecordKeepsRivalsOut() throws IOException {
     archive(1, OLD, 10, 13);
     ArchivedCluster first = restored(0xb0, OLD, 13);
-    history.enter(first, 0);
+    history.enter(first, 1);
     Files.delete(directory.resolve("timeline-2.json"));
 
     ArchivedCluster second = restored(0xc0, OLD, 13);

@@ -1,6 +1,8 @@
 package io.quorate.placement.history;
 
 import io.quorate.model.Protocol;
+import io.quorate.proto.BlockingBarrier;
+import io.quorate.proto.NamespaceInfo;
 
 /**
  * Keeps a revision readable for its owner: the GC safe point does not pass it. Immutable; part of
@@ -37,9 +39,25 @@ public record GcBarrier(
     return isOfRestore(name) || name.split("@", 2)[0].equals(Protocol.MIGRATION_BARRIER);
   }
 
+  /** Returns whether it is the {@linkplain Protocol#ARCHIVE_HEARTBEAT heartbeat of an archive}. */
+  public boolean isHeartbeat() {
+    return revision == Protocol.ARCHIVE_HEARTBEAT;
+  }
+
   /** Estimates the heap that the barrier takes in PD. */
   public long heapBytes() {
     return OBJECT_BYTES + (long) Character.BYTES * (name.length() + owner.length());
+  }
+
+  /** Describes it for a listing of problems. */
+  public BlockingBarrier message(NamespaceInfo namespace) {
+    return BlockingBarrier.newBuilder()
+        .setNamespaceId(namespace.getId())
+        .setNamespace(namespace.getName())
+        .setName(name)
+        .setOwner(owner)
+        .setRevision(revision)
+        .build();
   }
 
   public GcBarrier renewed() {

@@ -104,7 +104,7 @@ public final class RetentionTracker {
     return expired(history, nowNanos).stream().findFirst().map(over -> over);
   }
 
-  /** Returns the barriers that were not renewed within their time to live. */
+  /** Returns the barriers that were not renewed within their time to live, except heartbeats. */
   public List<Expired> expired(History history, long nowNanos) {
     watched.keySet().retainAll(history.gcBarriers().keySet());
     List<Expired> over = new ArrayList<>();
@@ -112,7 +112,8 @@ public final class RetentionTracker {
       Watched last = watched.get(gcBarrier.name());
       if (last == null || last.renewals() != gcBarrier.renewals()) {
         watched.put(gcBarrier.name(), new Watched(gcBarrier.renewals(), nowNanos));
-      } else if (nowNanos - last.sinceNanos() > gcBarrier.ttlMillis() * NANOS_PER_MILLI) {
+      } else if (!gcBarrier.isHeartbeat()
+          && nowNanos - last.sinceNanos() > gcBarrier.ttlMillis() * NANOS_PER_MILLI) {
         over.add(new Expired(gcBarrier.name(), gcBarrier.renewals()));
       }
     }

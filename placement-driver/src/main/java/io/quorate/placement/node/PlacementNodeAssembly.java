@@ -137,8 +137,7 @@ final class PlacementNodeAssembly {
     ScheduleHost schedules =
         new ScheduleHost(group, config.scheduleConfig(), System::nanoTime, metrics);
     group.registry().obey(schedules);
-    HistoryHost history =
-        new HistoryHost(group, config.history(), System::nanoTime, System::currentTimeMillis);
+    HistoryHost history = history(group, metrics);
     RecoveryHost recovery =
         new RecoveryHost(group, new EpochHost(group, restore()), System::nanoTime);
     FeatureLevelHost levels = new FeatureLevelHost(group, others, System::nanoTime);
@@ -148,7 +147,8 @@ final class PlacementNodeAssembly {
     join.start(disks, failure::complete);
     LoadHost loads = new LoadHost(group.registry(), config.load(), System::nanoTime);
     MemberService members = memberService(group, addresses, disks, identity);
-    HealthHost health = new HealthHost(config, group, members::members, addresses::restoreEpoch);
+    HealthHost health = new HealthHost(
+        config, group, members::members, addresses::restoreEpoch, history::silentArchives);
     ScheduleLoop scheduling =
         new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
     List<BindableService> services = List.of(
@@ -272,6 +272,18 @@ final class PlacementNodeAssembly {
           + original.get() + ", so " + config.dataDir()
           + " is a copy. To add a member, start it with a new --id and a new --data-dir");
     }
+  }
+
+  private HistoryHost history(PlacementGroup group, PlacementMetrics metrics) {
+    HistoryHost history =
+        new HistoryHost(group, config.history(), System::nanoTime, System::currentTimeMillis);
+    metrics.judged(
+        "archives.silent",
+        "archives that have not been up to date for over a minute",
+        () -> group.oracle().newest().isPresent()
+            ? Optional.of((long) history.silentArchives().size())
+            : Optional.empty());
+    return history;
   }
 
   private NamespaceHost namespaces(PlacementGroup group) {

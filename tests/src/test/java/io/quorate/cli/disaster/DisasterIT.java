@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
-import io.quorate.datamove.archive.ArchiveSource;
-import io.quorate.datamove.archive.NamespaceArchives;
+import io.quorate.datamove.Restore;
+import io.quorate.datamove.archive.ArchivePoint;
+import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.S3Server;
@@ -25,13 +27,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -42,13 +42,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A site fails, an old standby takes over, and the old site returns, all by the real commands. Odd
- * seeds archive to a disk, and even ones to S3. Frozen processes return at a random step.
+ * A site fails, an old standby takes over, and the old site returns, all by the real commands with
+ * no optional argument. Tenants and users come and go meanwhile. Odd seeds archive to a disk, and
+ * even ones to S3. Frozen processes return at a random step.
  */
 @StartsProcesses
 class DisasterIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern RESTORED = Pattern.compile("restoring revision (\\d+)");
+  private static final Pattern RESULT =
+      Pattern.compile("(?m)^(\\S+): restored .* of revision (\\d+)$");
   private static final String WAY_ON =
       "(?s).*(--to-revision|--resume|another copy|empty directory|out of the archive).*";
 
@@ -64,6 +67,17 @@ class DisasterIT {
       Matcher line = RESTORED.matcher(text);
       assertThat(line.find()).as(text).isTrue();
       return Long.parseLong(line.group(1));
+    }
+
+    /** Returns the revision that was restored in a namespace. */
+    long revisionOf(String namespace) {
+      return RESULT
+          .matcher(text)
+          .results()
+          .filter(line -> line.group(1).equals(namespace))
+          .mapToLong(line -> Long.parseLong(line.group(2)))
+          .findFirst()
+          .orElseThrow(() -> new AssertionError(namespace + " was not restored: " + text));
     }
 
     Ended ok() {
@@ -105,36 +119,39 @@ class DisasterIT {
     try (Site old = new Site(random, LONG);
         Site standby = new Site(random, SHORT)) {
       restart(standby);
+      if (seed % 3 != 0) {
+        old.secure(Site.DEFAULT);
+      }
       Process oldArchive = runUntilTheDisaster(old);
       if (random.nextBoolean()) {
         // As release 0.8 did by itself.
-        standby
-            .in("default")
-            .compact(standby.in("default").snapshot().join().revision())
-            .join();
+        QuorateClient client = standby.in(Site.DEFAULT);
+        client.compact(client.snapshot().join().revision()).join();
       }
       failOver(old, standby);
 
-      Process newArchive = start("archive", place("archive"), "--all-namespaces", standby.pd());
+      run(standby, "archive", place("archive")).assertNamesAWayOn();
+      Process newArchive = start(standby, "archive", place("archive"), "--take-over-timeline=1");
+      standby.changeTenantsAndUsers();
       awaitArchived(standby, 2);
       step(old);
-      standby.addUser("blog", "new");
-      awaitArchived(standby, 2);
+      standby.changeTenantsAndUsers();
       standby.write(20);
       step(old);
-      run("archive", place("archive"), "--all-namespaces", old.pd()).assertNamesAWayOn();
+      run(old, "archive", place("archive")).assertNamesAWayOn();
       while (!frozen.isEmpty()) {
         step(old);
       }
       assertThat(oldArchive.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      long last = awaitArchived(standby, 2);
+      awaitArchived(standby, 2);
       assertThat(newArchive.isAlive()).isTrue();
       newArchive.destroyForcibly().waitFor();
       standby.assertEqualsModel();
 
-      run("backup", place("backup"), "--all-namespaces", standby.pd()).ok();
+      run(standby, "backup", place("backup")).ok();
+      standby.assertIsIn(Restore.contents(storage("backup"), ArchivePoint.END));
       corruptEachKind("backup");
-      restoreAfterCorruption(standby, last);
+      restoreAfterCorruption(standby);
     }
   }
 
@@ -146,62 +163,92 @@ class DisasterIT {
     site.cluster.awaitReady(TIMEOUT);
   }
 
+  /** The archive begins before the first tenant, and misses some changes while it is stopped. */
   private Process runUntilTheDisaster(Site site) throws Exception {
-    site.cluster.client().namespaces().create("shop").join();
-    site.cluster.client().namespaces().create("blog").join();
-    site.addUser("shop", "bob");
-    site.write(20);
-    Process archive = start("archive", place("archive"), "--all-namespaces", site.pd());
+    site.write(Site.DEFAULT);
+    Process archive = start(site, "archive", place("archive"));
     awaitArchived(site, 1);
-    site.addUser("blog", "alice");
+    site.create(Site.BUSY);
+    site.addUser(Site.BUSY);
+    site.changeTenantsAndUsers();
+    site.write(20);
+    if (random.nextBoolean()) {
+      archive.destroyForcibly().waitFor();
+      site.changeTenantsAndUsers();
+      archive = start(site, "archive", place("archive"));
+    }
+    awaitArchived(site, 1);
+    restoreIntoATestCluster(site);
+    site.changeTenantsAndUsers();
+    site.write(20);
     awaitArchived(site, 1);
     site.write(random.nextInt(20));
+    assertThat(archive.isAlive()).isTrue();
     freeze(archive);
     return archive;
   }
 
+  private void restoreIntoATestCluster(Site production) {
+    try (Site test = new Site(random, LONG)) {
+      run(test, "restore", place("archive")).ok();
+      test.inherit(production, namespace -> Long.MAX_VALUE);
+      test.assertEqualsModel();
+      run(test, "archive", place("archive")).assertNamesAWayOn();
+    }
+  }
+
   /** The first restore freezes when it has opened a tenant, which then changes its data. */
   private void failOver(Site old, Site standby) throws Exception {
+    long seen = old.in(Site.DEFAULT).snapshot().join().revision();
     step(old);
-    String bump = "--bump-revision=" + (random.nextBoolean() ? 0 : 1_000_000);
-    Process first = start("restore", place("archive"), "--all-namespaces", bump, standby.pd());
+    Process first = start(standby, "restore", place("archive"));
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
+        .pollInSameThread()
+        .ignoreExceptions()
         .until(() -> !first.isAlive()
-            || standby.cluster.client().namespaces().list().join().stream()
-                .anyMatch(one -> RestoredSource.isComplete(one.getInfo().getCopy())));
+            || RestoredSource.isComplete(
+                standby.operator().namespaces().show(Site.BUSY).join().getInfo().getCopy()));
     signal("-STOP", first);
     long revision = new Ended(0, Files.readString(log(first))).revision();
-    standby.inherit(old, revision);
-    standby.deleteUser("shop", "bob");
-    standby.write("shop");
+    long ofBusy = new NamespaceCopies(standby.operator()).restoredRevision(Site.BUSY);
+    standby.inherit(old, namespace -> ofBusy);
+    standby.deleteUser(Site.BUSY);
+    standby.write(Site.BUSY);
 
-    String same = "--to-revision=" + revision;
-    run("restore", place("archive"), "--all-namespaces", "--resume", same, bump, standby.pd())
+    Ended resumed = run(
+            standby, "restore", place("archive"), "--resume", "--to-revision=" + revision)
         .ok();
+    standby.inheritExcept(Site.BUSY, old, resumed::revisionOf);
     frozen.put(first, random.nextInt(3));
     standby.assertEqualsModel();
+    assertThat(standby.in(Site.DEFAULT).snapshot().join().revision())
+        .isGreaterThan(seen + 1_000_000);
     step(old);
   }
 
-  private void restoreAfterCorruption(Site source, long last) throws IOException {
+  private void restoreAfterCorruption(Site source) throws IOException {
     List<Path> refused = corruptEachKind("archive");
     run("verify", place("archive")).ok();
     try (Site target = new Site(random, LONG)) {
       Path file = refused.get(random.nextInt(refused.size()));
       byte[] before = flip(file);
-      Ended restore = run("restore", place("archive"), "--all-namespaces", target.pd());
+      Ended restore = run(target, "restore", place("archive"));
       if (restore.exitCode() != ExitCode.OK) {
         restore.assertNamesAWayOn();
         Files.write(file, before);
-        long revision = RESTORED.matcher(restore.text()).find() ? restore.revision() : last;
-        String same = "--to-revision=" + revision;
-        restore =
-            run("restore", place("archive"), "--all-namespaces", "--resume", same, target.pd());
+        restore = RESTORED.matcher(restore.text()).find()
+            ? run(
+                target,
+                "restore",
+                place("archive"),
+                "--resume",
+                "--to-revision=" + restore.revision())
+            : run(target, "restore", place("archive"));
       }
-      assertThat(restore.ok().revision()).isGreaterThanOrEqualTo(last);
-      target.inherit(source, restore.revision());
+      restore.ok();
+      target.inherit(source, namespace -> Long.MAX_VALUE);
       target.assertEqualsModel();
     }
   }
@@ -249,11 +296,13 @@ class DisasterIT {
     return before;
   }
 
-  /** Waits until a timeline restores all writes so far, and returns their last revision. */
-  private long awaitArchived(Site site, int timeline) {
-    FileStorage archive = s3.map(server -> server.storage("archive"))
-        .orElseGet(() -> new DirectoryStorage(files("archive")));
-    long last = site.write(Site.NAMESPACES.size());
+  private FileStorage storage(String name) {
+    return s3.map(server -> server.storage(name))
+        .orElseGet(() -> new DirectoryStorage(files(name)));
+  }
+
+  /** Waits until a timeline restores all that was done so far. Quiet namespaces get no write. */
+  private void awaitArchived(Site site, int timeline) {
     String list = timeline == 1 ? "_archives.json" : "_archives-" + timeline + ".json";
     await()
         .atMost(TIMEOUT)
@@ -261,29 +310,10 @@ class DisasterIT {
         .pollInSameThread()
         .ignoreExceptionsMatching(
             e -> e instanceof BackupException || e instanceof StorageException)
-        .until(() -> {
-          // Without a change, an archive in S3 records its revision only once a minute.
-          site.write(Site.NAMESPACES.size());
-          NamespaceArchives archives = new NamespaceArchives(archive);
-          if (!Files.exists(files("archive").resolve(list))) {
-            return false;
-          }
-          long revision = archives.lastRevision();
-          Collection<NamespaceArchives.Archived> all =
-              archives.at(revision, line -> {}).restorable().values();
-          return revision > last + Site.NAMESPACES.size()
-              && all.size() == Site.NAMESPACES.size()
-              && all.stream()
-                  .allMatch(one -> users(archive.folder(one.folder()), revision)
-                      .equals(site.users(one.namespace().name())));
+        .untilAsserted(() -> {
+          assertThat(files("archive").resolve(list)).exists();
+          site.assertIsIn(Restore.contents(storage("archive"), ArchivePoint.END));
         });
-    return last;
-  }
-
-  private static Set<String> users(FileStorage archive, long revision) {
-    try (ArchiveSource source = ArchiveSource.at(archive, revision)) {
-      return source.auth().orElseThrow().users().keySet();
-    }
   }
 
   /** The old site takes writes that nothing must restore, and some frozen processes return. */
@@ -325,6 +355,14 @@ class DisasterIT {
     return line;
   }
 
+  private static String[] at(Site site, String... arguments) {
+    return Stream.concat(Stream.of(arguments), site.options().stream()).toArray(String[]::new);
+  }
+
+  private Ended run(Site site, String... arguments) {
+    return run(at(site, arguments));
+  }
+
   private Ended run(String... arguments) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
@@ -332,9 +370,9 @@ class DisasterIT {
     return new Ended(exitCode, text.toString());
   }
 
-  private Process start(String... arguments) throws IOException {
+  private Process start(Site site, String... arguments) throws IOException {
     Process process = new ProcessBuilder(
-            ChildJvm.command(S3Server.jvmOptions(directory), line(arguments)))
+            ChildJvm.command(S3Server.jvmOptions(directory), line(at(site, arguments))))
         .redirectErrorStream(true)
         .redirectOutput(directory.resolve(processes.size() + ".log").toFile())
         .start();

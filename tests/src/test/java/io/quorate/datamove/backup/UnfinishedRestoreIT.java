@@ -283,9 +283,9 @@ class UnfinishedRestoreIT {
   void operatorOpensTheIncompleteKeysAndEndsTheRestore() {
     try (EmbeddedCluster cluster = start()) {
       QuorateClient client = cluster.client();
-      assertThatThrownBy(() -> IncompleteCopy.open(client, line -> {}))
+      assertThatThrownBy(() -> IncompleteCopy.open(client, false, line -> {}))
           .isInstanceOf(BackupException.class);
-      Source givenUp = new Source(900, () -> IncompleteCopy.open(client, line -> {}));
+      Source givenUp = new Source(900, () -> IncompleteCopy.open(client, false, line -> {}));
       assertThatThrownBy(restore(givenUp, client)::run)
           .hasMessageContaining(InboundCopies.SUPERSEDED);
       assertServes(client, givenUp.kvs().subList(0, KEYS / 2));

@@ -9,8 +9,6 @@ import io.quorate.auth.ClusterKey;
 import io.quorate.client.QuorateClient;
 import io.quorate.datamove.Backup;
 import io.quorate.datamove.Restore;
-import io.quorate.datamove.backup.BackupStore;
-import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.embedded.FreePorts;
@@ -56,8 +54,7 @@ final class TenantScenario {
         scenario = new TenantScenario(cluster, random, events::add);
         scenario.play();
         events.add("backup of all");
-        var unused = new NamespaceCopies(cluster.operator)
-            .backUpAll(backup, (client, place) -> Backup.of(client, place).run());
+        var unused = Backup.of(cluster.operator, backup).run();
       }
       // Operators keep the key when they replace a lost cluster.
       try (TenantCluster restored = new TenantCluster(key, directory.resolve("restored"))) {
@@ -147,15 +144,7 @@ final class TenantScenario {
   private void restore(FileStorage backup, TenantCluster restored) {
     events.accept("restore of all");
     QuorateClient operator = restored.client(restored.config());
-    var unused = new NamespaceCopies(operator).restoreAll(backup, (client, place) -> {
-      // As the command does: the revisions of the operator's own cluster are trusted.
-      var unusedRevision = operator
-          .placement()
-          .history()
-          .raiseRevision(BackupStore.open(place).manifest().revision())
-          .join();
-      return Restore.of(place, client).run();
-    });
+    var unused = Restore.of(backup, operator).run();
     for (FairTenant tenant : fair) {
       tenant.assertEqualsModel(restored.clientOf(tenant.name + "/root"));
     }

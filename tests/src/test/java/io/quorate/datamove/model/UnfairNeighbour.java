@@ -95,7 +95,7 @@ final class UnfairNeighbour {
       } catch (BackupException | CompletionException refused) {
         events.accept("its restore is refused: " + refused.getMessage());
         if (InboundCopies.isClosed(CopyRun.stateOf(own))) {
-          var unused = IncompleteCopy.open(own, events);
+          var unused = IncompleteCopy.open(own, false, events);
         }
       }
       TenantCluster.administerAtOnce(

@@ -20,9 +20,11 @@ import io.quorate.placement.history.RetentionTracker;
 import io.quorate.placement.history.TimeMap;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.registry.NamespaceUsage;
+import io.quorate.proto.BlockingBarrier;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.RevisionAge;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -206,6 +208,22 @@ public final class HistoryHost {
           works == null ? gcBarrier.ttlMillis() : works.leftMillis(gcBarrier, now));
     }
     return left;
+  }
+
+  /** Returns the heartbeats of all namespaces that were not renewed within their time to live. */
+  public List<BlockingBarrier> silentArchives() {
+    ClusterImage image = group.image();
+    List<BlockingBarrier> silent = new ArrayList<>();
+    for (NamespaceInfo info : image.namespaces().table().all()) {
+      List<GcBarrier> heartbeats = image.in(info.getId()).history().gcBarriers().values().stream()
+          .filter(GcBarrier::isHeartbeat)
+          .toList();
+      Map<String, Long> left = left(info.getId(), heartbeats);
+      heartbeats.stream()
+          .filter(heartbeat -> left.getOrDefault(heartbeat.name(), 0L) == 0)
+          .forEach(heartbeat -> silent.add(heartbeat.message(info)));
+    }
+    return silent;
   }
 
   /** Returns the newest revision at several times, the oldest first. */

@@ -1,6 +1,7 @@
 package io.quorate.placement.node.admin;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeCopy;
@@ -123,7 +124,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     }
     group.newest(0, refuse, current -> {
       long revision = request.getRevision() == 0 ? current : request.getRevision();
-      if (revision > current) {
+      if (revision > current && revision != Protocol.ARCHIVE_HEARTBEAT) {
         refuse.accept(PlacementErrors.of(
             PlacementError.Code.FUTURE_REVISION,
             "etcdserver: mvcc: required revision is a future revision"));

@@ -13,6 +13,7 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
+import io.quorate.proto.BlockingBarrier;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.Replication;
@@ -39,6 +40,7 @@ public final class HealthHost {
   private final Supplier<List<MemberStatus>> members;
 
   private final Supplier<OptionalLong> restoreEpoch;
+  private final Supplier<List<BlockingBarrier>> silentArchives;
   private volatile Map<Long, StoreHealthReport> reports = Map.of();
 
   private volatile boolean bootstrapped;
@@ -56,11 +58,13 @@ public final class HealthHost {
       PlacementConfig config,
       PlacementGroup group,
       Supplier<List<MemberStatus>> members,
-      Supplier<OptionalLong> restoreEpoch) {
+      Supplier<OptionalLong> restoreEpoch,
+      Supplier<List<BlockingBarrier>> silentArchives) {
     this.config = config;
     this.group = group;
     this.members = members;
     this.restoreEpoch = restoreEpoch;
+    this.silentArchives = silentArchives;
   }
 
   /** The periodic evaluation. */
@@ -125,6 +129,11 @@ public final class HealthHost {
   /** Returns the restore epoch of this member's server; empty if it has none. */
   public OptionalLong restoreEpoch() {
     return restoreEpoch.get();
+  }
+
+  /** Returns the archives of all namespaces that are not up to date. */
+  public List<BlockingBarrier> silentArchives() {
+    return silentArchives.get();
   }
 
   /** Returns the last result for a store. */

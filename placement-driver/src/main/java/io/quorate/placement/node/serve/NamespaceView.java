@@ -118,6 +118,9 @@ final class NamespaceView {
             .setId(info.getId())
             .setName(info.getName())
             .setCopy(info.getCopy()));
+    health.silentArchives().stream()
+        .filter(archive -> operator || archive.getNamespaceId() == keys.namespace())
+        .forEach(response::addSilentArchives);
     addBlockingBarriers(
         stores.stream().map(StoreStatus::getStats).anyMatch(NamespaceView::isShortOfSpace),
         response);
@@ -138,13 +141,7 @@ final class NamespaceView {
         .filter(barrier -> barrier.revision() < own.marks().compacted())
         .filter(barrier -> !barrier.isOfInboundCopy() || !InboundCopies.isClosed(info.getCopy()))
         .min(Comparator.comparingLong(GcBarrier::revision))
-        .map(barrier -> BlockingBarrier.newBuilder()
-            .setNamespaceId(info.getId())
-            .setNamespace(info.getName())
-            .setName(barrier.name())
-            .setOwner(barrier.owner())
-            .setRevision(barrier.revision())
-            .build());
+        .map(barrier -> barrier.message(info));
   }
 
   private static boolean isShortOfSpace(StoreStats stats) {
