@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.bulk.ExpiringKeys;
 import io.quorate.client.bulk.ImportBatches;
 import io.quorate.client.bulk.ImportEntries;
 import io.quorate.client.bulk.ImportSender;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -51,6 +53,8 @@ public final class BulkImport implements AutoCloseable {
   private final Bytes prefix;
   private final ImportEntries entries;
   private final SpoolFile batchFile;
+  private final ExpiringKeys expiring;
+  private long expiringKeys;
   private Existing existing = Existing.REFUSE;
   private @Nullable ImportSender sender;
   private boolean started;
@@ -96,6 +100,7 @@ public final class BulkImport implements AutoCloseable {
     this.client = target.base();
     this.prefix = target.prefix();
     this.entries = new ImportEntries(Spool.unlimited(directory));
+    this.expiring = new ExpiringKeys(client, entries);
     this.batchFile = Spool.unlimited(directory).create();
   }
 
@@ -137,7 +142,16 @@ public final class BulkImport implements AutoCloseable {
    * repeated key names it.
    */
   public void add(Bytes key, Bytes value, String origin) throws IOException {
+    add(key, value, Duration.ZERO, origin);
+  }
+
+  /**
+   * Same, for a key that expires when this time has passed since its write; zero for never. Such
+   * keys are as slow as puts.
+   */
+  public void add(Bytes key, Bytes value, Duration ttl, String origin) throws IOException {
     requireNotStarted();
+    long ttlMillis = ttl.isZero() ? 0 : PutOptions.DEFAULT.withTtl(ttl).ttlMillis();
     if (key.isEmpty()) {
       throw new IllegalArgumentException("the key is empty");
     }
@@ -146,7 +160,8 @@ public final class BulkImport implements AutoCloseable {
       requireFits(stored, value);
     }
     try {
-      entries.add(stored, value, origin);
+      entries.add(stored, value, ttlMillis, origin);
+      expiringKeys += ttlMillis == 0 ? 0 : 1;
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -191,8 +206,10 @@ public final class BulkImport implements AutoCloseable {
     started = true;
     try {
       ImportBatches batches = ImportBatches.write(entries, batchFile);
-      entries.close();
-      return batches.all().isEmpty() ? 0 : send(batches, options, progress);
+      if (expiringKeys == 0) {
+        entries.close();
+      }
+      return batches.keys() + expiringKeys == 0 ? 0 : send(batches, options, progress);
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -212,41 +229,54 @@ public final class BulkImport implements AutoCloseable {
     if (existing == Existing.REFUSE && !options.resume()) {
       requireNoOtherValues(batches, to, options.parallel());
     }
+    long total = batches.keys() + expiringKeys;
+    AtomicLong done = new AtomicLong();
+    if (batches.keys() > 0) {
+      forEach(spread(batches), options.parallel(), batch -> to.send(batches.read(batch)), batch -> {
+        sentBytes += batch.bytes();
+        progress.accept(new Progress(done.addAndGet(batch.keys()), total));
+      });
+    }
+    if (expiringKeys > 0) {
+      expiring.write(existing, keys -> progress.accept(new Progress(done.addAndGet(keys), total)));
+    }
+    return total;
+  }
+
+  /**
+   * Splits the range over the stores, and returns the batches in the order in which they are sent.
+   */
+  private List<ImportBatches.Batch> spread(ImportBatches batches) throws InterruptedException {
     RegionSpread spread = new RegionSpread(client.placement());
     long bytes = batches.bytes() / ((long) REGIONS_PER_STORE * spread.stores()) + 1;
     List<List<ImportBatches.Batch>> regions =
         batches.groups(Math.max(MIN_REGION_BYTES, Math.min(MAX_REGION_BYTES, bytes)));
     spread.splitAt(
         regions.stream().skip(1).map(region -> region.get(0).firstKey()).toList());
-    long total = batches.keys();
-    AtomicLong done = new AtomicLong();
-    forEach(
-        interleave(regions), options.parallel(), batch -> to.send(batches.read(batch)), batch -> {
-          sentBytes += batch.bytes();
-          progress.accept(new Progress(done.addAndGet(batch.keys()), total));
-        });
-    return total;
+    return interleave(regions);
   }
 
-  private static void requireNoOtherValues(
-      ImportBatches batches, ImportSender cluster, int parallel) throws InterruptedException {
+  private void requireNoOtherValues(ImportBatches batches, ImportSender cluster, int parallel)
+      throws InterruptedException {
     AtomicLong count = new AtomicLong();
     NavigableSet<Bytes> first = new TreeSet<>();
+    Consumer<Set<Bytes>> note = different -> {
+      count.addAndGet(different.size());
+      synchronized (first) {
+        first.addAll(different);
+        while (first.size() > NAMED_KEYS) {
+          first.pollLast();
+        }
+      }
+    };
     forEach(
         batches.all(),
         parallel,
-        batch -> {
-          Set<Bytes> different =
-              cluster.compare(batches.read(batch)).different().keySet();
-          count.addAndGet(different.size());
-          synchronized (first) {
-            first.addAll(different);
-            while (first.size() > NAMED_KEYS) {
-              first.pollLast();
-            }
-          }
-        },
+        batch -> note.accept(cluster.compare(batches.read(batch)).different().keySet()),
         batch -> {});
+    if (expiringKeys > 0) {
+      expiring.findDifferent(note);
+    }
     if (count.get() > 0) {
       throw new IllegalArgumentException(
           (count.get() == 1 ? "a key exists" : count + " keys exist") + " with another value: "
@@ -261,7 +291,7 @@ public final class BulkImport implements AutoCloseable {
    * Not final after an interrupt.
    */
   public boolean mayHaveWritten() {
-    return sender != null && sender.mayHaveWritten();
+    return expiring.mayHaveWritten() || (sender != null && sender.mayHaveWritten());
   }
 
   /**
@@ -275,7 +305,7 @@ public final class BulkImport implements AutoCloseable {
 
   /** Returns the number of keys that have kept another value because of {@link Existing#SKIP}. */
   public long skipped() {
-    return sender == null ? 0 : sender.skipped();
+    return sender == null ? 0 : sender.skipped() + expiring.skipped();
   }
 
   /** Returns the batches so that consecutive ones go to different regions. */

@@ -1,34 +1,39 @@
 package io.quorate.datamove;
 
 import io.quorate.client.KvClient;
+import io.quorate.client.QuorateClient;
 import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.datamove.mirror.ClusterTarget;
 import io.quorate.datamove.mirror.EtcdTarget;
 import io.quorate.datamove.mirror.MirrorLoop;
 import io.quorate.datamove.mirror.MirrorTarget;
+import io.quorate.datamove.mirror.NamespaceMirrors;
+import io.quorate.datamove.transfer.CopyScope;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Keeps a copy of keys in another cluster, where they get new revisions. Used once. Not
- * thread-safe.
+ * Keeps a copy of keys in another cluster, where they get new revisions. A mirror of all keys
+ * covers all namespaces, also later ones, unless the source is the client of a tenant or of a named
+ * namespace. Used once. Not thread-safe.
  */
 public final class Mirror {
   private final KvClient source;
   private final MirrorTarget target;
-  private final Bytes targetPrefix;
+  private final Optional<KvClient> targetClient;
   private Bytes prefix = Bytes.EMPTY;
   private Bytes into = Bytes.EMPTY;
   private Optional<Long> equalAt = Optional.empty();
   private String name = "default";
   private Duration keepHistory = Duration.ofHours(6);
   private boolean withoutAuth;
+  private boolean allNamespaces;
   private ProgressListener listener = new ProgressListener() {};
 
-  private Mirror(KvClient source, MirrorTarget target, Bytes targetPrefix) {
-    this.targetPrefix = targetPrefix;
+  private Mirror(KvClient source, MirrorTarget target, Optional<KvClient> targetClient) {
+    this.targetClient = targetClient;
     this.source = source;
     this.target = target;
   }
@@ -38,12 +43,12 @@ public final class Mirror {
    * outside of the view.
    */
   public static Mirror of(KvClient source, KvClient target) {
-    return new Mirror(source, new ClusterTarget(target.base()), target.prefix());
+    return new Mirror(source, new ClusterTarget(target.base()), Optional.of(target));
   }
 
   /** Prepares a mirror of all keys into an etcd cluster. */
   public static Mirror of(KvClient source, EtcdClient target) {
-    return new Mirror(source, new EtcdTarget(target), Bytes.EMPTY);
+    return new Mirror(source, new EtcdTarget(target), Optional.empty());
   }
 
   /** Names the mirror among those into the target. Default: {@code default}. */
@@ -80,6 +85,12 @@ public final class Mirror {
     return this;
   }
 
+  /** Sets whether a mirror of a prefix covers all namespaces too. Default: false. */
+  public Mirror allNamespaces(boolean allNamespaces) {
+    this.allNamespaces = allNamespaces;
+    return this;
+  }
+
   /**
    * Omits the first copy: the target has the same keys already, as of this revision of the source.
    */
@@ -93,17 +104,20 @@ public final class Mirror {
    * same name continues.
    */
   public void run() throws InterruptedException {
-    new MirrorLoop(
-            source.base(),
-            target,
-            new MirrorLoop.Settings(
-                name,
-                source.prefix().concat(prefix),
-                targetPrefix.concat(into),
-                keepHistory,
-                equalAt,
-                withoutAuth),
-            listener)
-        .run();
+    MirrorLoop.Settings settings = new MirrorLoop.Settings(
+        name,
+        source.prefix().concat(prefix),
+        targetClient.map(KvClient::prefix).orElse(Bytes.EMPTY).concat(into),
+        keepHistory,
+        equalAt,
+        withoutAuth);
+    if ((allNamespaces || prefix.isEmpty()) && CopyScope.of(source).all()) {
+      Optional<QuorateClient> operator = targetClient
+          .filter(to -> equalAt.isEmpty() && CopyScope.of(to).all())
+          .map(KvClient::base);
+      new NamespaceMirrors(source.base(), target, operator, settings, listener).run();
+    } else {
+      new MirrorLoop(source.base(), target, settings, listener).run();
+    }
   }
 }

@@ -179,7 +179,7 @@ class NamespaceCommandsIT {
         assertThat(keys(newest, "late")).isEqualTo(keys(source, "late"));
         assertThat(keys(newest, "filled")).hasSize(1).isEqualTo(keys(source, "filled"));
         assertThat(run(past, true, "restore DIR/archive --all-namespaces --to-revision " + before))
-            .doesNotContain("late");
+            .doesNotContain("late: restored 1");
         assertThat(run(past, true, "get k --namespace early")).contains("first");
         assertThat(run(past, true, "namespace show early")).contains("1073741824");
       }

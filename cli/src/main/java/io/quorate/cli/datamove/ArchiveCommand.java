@@ -103,10 +103,9 @@ public final class ArchiveCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     FileStorage target = storage.open(to);
     int parallel = transfer.parallel();
-    FeedLag lag = new FeedLag();
+    FeedLag lag = new FeedLag(err::println);
     return cluster.withClientOrOperator(all, client -> {
-      try (Observed<AutoCloseable> served = lag.serve(metrics, "archive");
-          FeedLag.Feed feed = lag.open("", err::println)) {
+      try (Observed<AutoCloseable> served = lag.serve(metrics, "archive")) {
         err.println("archive " + name + " started" + served.metricsText());
         Archive.of(client, target)
             .name(name)
@@ -116,7 +115,7 @@ public final class ArchiveCommand implements Callable<Integer> {
             .parallel(parallel)
             .bytesPerSecond(transfer.rate())
             .takeOverTimeline(takeOver)
-            .listener(feed)
+            .listener(lag)
             .run();
       }
       return ExitCode.OK;

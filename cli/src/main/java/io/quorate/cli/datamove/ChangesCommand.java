@@ -58,7 +58,7 @@ public final class ChangesCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "CHECKPOINT",
       description =
-          "Continue after a printed checkpoint, or after a revision, without first delivering the existing keys. --to-files and --to-kafka use it only at their first start.")
+          "Continue after a printed checkpoint, or after a revision, without first delivering the existing keys. A stored checkpoint takes precedence.")
   private @Nullable String from;
 
   @Option(
@@ -202,7 +202,7 @@ public final class ChangesCommand implements Callable<Integer> {
       return given;
     }
     try {
-      Optional<Checkpoint> start = given.isPresent() ? given : file.get().read(source);
+      Optional<Checkpoint> start = file.get().read(source).or(() -> given);
       file.get().bind(source, start);
       return start;
     } catch (IOException e) {

@@ -2,20 +2,17 @@ package io.quorate.cli.datamove;
 
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.NamespaceName;
 import io.quorate.cli.server.MetricsOptions;
 import io.quorate.cli.server.Observed;
 import io.quorate.client.QuorateClient;
 import io.quorate.datamove.Mirror;
-import io.quorate.datamove.auth.AuthTarget;
-import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.etcd.EtcdClient;
-import io.quorate.datamove.transfer.EachNamespace;
-import io.quorate.model.Bytes;
-import io.quorate.proto.NamespaceInfo;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -30,7 +27,8 @@ import picocli.CommandLine.Spec;
     name = "mirror",
     description = {
       "Keeps a copy of all keys with a prefix in another cluster until interrupted. A later start continues.",
-      "Keys get new revisions in the target, and no leases: they are deleted when the source deletes them."
+      "Without PREFIX and --namespace, it copies all namespaces, also later ones. It stops if another client writes to its copy.",
+      "Before clients move to the target, run it with --promote."
     })
 public final class MirrorCommand implements Callable<Integer> {
   @Spec
@@ -74,7 +72,7 @@ public final class MirrorCommand implements Callable<Integer> {
   @Option(
       names = "--to-namespace",
       paramLabel = "NAME",
-      defaultValue = "",
+      converter = NamespaceName.class,
       description = "Namespace in the target cluster. Default: that of --to-user.")
   private String toNamespace = "";
 
@@ -113,9 +111,14 @@ public final class MirrorCommand implements Callable<Integer> {
 
   @Option(
       names = "--all-namespaces",
-      description =
-          "Mirror every namespace, also later ones, into one of the same name, which is created if it is missing.")
+      description = "Mirror every namespace even with a PREFIX, or if QUORATE_NAMESPACE is set.")
   private boolean all;
+
+  @Option(
+      names = "--promote",
+      description =
+          "End the mirror for good, and let the keys expire that had a lease in the source. It needs only the target.")
+  private boolean promote;
 
   @Mixin
   private MetricsOptions metrics = new MetricsOptions();
@@ -123,92 +126,49 @@ public final class MirrorCommand implements Callable<Integer> {
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
-  private final FeedLag lag = new FeedLag();
-
   @Override
   public Integer call() {
-    Bytes from = cluster.bytes(prefix);
-    Bytes replaced = into == null ? from : cluster.bytes(into);
-    if (all) {
-      return mirrorAll(from, replaced);
-    }
-    return cluster.withClient(source -> {
-      if (from.isEmpty()) {
-        cluster.requireNamespaceChosen(source, "or add --all-namespaces");
-      }
-      if (target.toEtcd != null) {
-        try (EtcdClient to = etcd.open(target.toEtcd)) {
-          return run(Mirror.of(source, to).prefix(from, replaced));
-        }
-      }
-      return cluster.withClient(
-          String.valueOf(target.to),
-          toUser,
-          toNamespace,
-          to -> run(Mirror.of(source, to).prefix(from, replaced)));
-    });
-  }
-
-  private int mirrorAll(Bytes from, Bytes replaced) {
-    String addresses = target.to;
-    if (addresses == null || !toNamespace.isEmpty() || equalAt != null) {
+    if (all && (target.to == null || !toNamespace.isEmpty() || equalAt != null)) {
       throw new IllegalArgumentException(
           "--all-namespaces needs --to, and cannot be used with --to-namespace or --from-revision");
     }
-    return cluster.withClient(
-        addresses,
-        toUser,
-        "",
-        to -> cluster.forAllNamespaces(operator -> {
-          boolean closedTarget = new AuthTarget(to).isEnabled();
-          if (!closedTarget && !withoutAuth && new AuthTarget(operator).isEnabled()) {
-            throw AuthTarget.openTarget();
-          }
-          EachNamespace mirrors = new EachNamespace(
-              operator, spec.commandLine().getErr()::println, (namespace, source, lines) -> {
-                String own = namespace.getName();
-                new NamespaceCopies(to).createIfMissing(own);
-                // Without a port, only the operator and its own users reach a namespace.
-                boolean closed = closedTarget
-                    && to.namespaces().show(own).join().getInfo().getSettings().getPort() == 0;
-                try (QuorateClient copy = to.namespace(own)) {
-                  follow(
-                      Mirror.of(source, copy)
-                          .prefix(from, replaced)
-                          .withoutAuth(withoutAuth || closed),
-                      own,
-                      lines);
-                }
-              });
-          withMetrics(() -> mirrors.run(listed ->
-              lag.expect(listed.covered().stream().map(NamespaceInfo::getName).toList())));
-        }));
+    if (promote) {
+      PromotionReport report = new PromotionReport(name, spec.commandLine().getOut());
+      return withTarget(report::promote, report::promote);
+    }
+    return cluster.withClientOrOperator(
+        all,
+        source -> withTarget(to -> run(Mirror.of(source, to)), to -> run(Mirror.of(source, to))));
+  }
+
+  private int withTarget(
+      Function<QuorateClient, Integer> quorate, Function<EtcdClient, Integer> other) {
+    if (target.toEtcd == null) {
+      return cluster.withClient(String.valueOf(target.to), toUser, toNamespace, quorate);
+    }
+    try (EtcdClient to = etcd.open(target.toEtcd)) {
+      return other.apply(to);
+    }
   }
 
   private int run(Mirror mirror) {
+    PrintWriter err = spec.commandLine().getErr();
+    FeedLag lag = new FeedLag(err::println);
     Optional.ofNullable(equalAt).ifPresent(mirror::fromRevision);
-    withMetrics(
-        () -> follow(mirror.withoutAuth(withoutAuth), "", spec.commandLine().getErr()::println));
-    return ExitCode.OK;
-  }
-
-  private void follow(Mirror mirror, String namespace, Consumer<String> lines)
-      throws InterruptedException {
-    try (FeedLag.Feed feed = lag.open(namespace, lines)) {
-      mirror.name(name).keepHistory(keepHistory).listener(feed).run();
-    }
-  }
-
-  private interface Work {
-    void run() throws InterruptedException;
-  }
-
-  private void withMetrics(Work work) {
+    mirror
+        .prefix(cluster.bytes(prefix), cluster.bytes(into == null ? prefix : into))
+        .allNamespaces(all);
     try (Observed<AutoCloseable> served = lag.serve(metrics, "mirror")) {
-      spec.commandLine().getErr().println("mirror " + name + " started" + served.metricsText());
-      work.run();
+      err.println("mirror " + name + " started" + served.metricsText());
+      mirror
+          .name(name)
+          .keepHistory(keepHistory)
+          .withoutAuth(withoutAuth)
+          .listener(lag)
+          .run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return ExitCode.OK;
   }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * it as a formula. Pure.
  */
 final class CsvExport {
-  static final String HEADER = "key,value,encoding\n";
+  static final String HEADER = "key,value,encoding," + KeyFormat.TTL + "\n";
 
   /** A spreadsheet that expects another separator also starts a cell within a field. */
   private static final Pattern FORMULA =
@@ -19,12 +19,13 @@ final class CsvExport {
 
   private CsvExport() {}
 
-  static String row(Bytes key, Bytes value, boolean hex) {
+  static String row(Bytes key, Bytes value, long ttlMillis, boolean hex) {
+    String end = "," + (ttlMillis == 0 ? "" : ttlMillis) + "\n";
     Optional<String> keyText = quoted(key);
     Optional<String> valueText = quoted(value);
     return !hex && keyText.isPresent() && valueText.isPresent()
-        ? keyText.get() + "," + valueText.get() + ",\n"
-        : key.toHex() + "," + value.toHex() + "," + CsvHeader.HEX + "\n";
+        ? keyText.get() + "," + valueText.get() + "," + end
+        : key.toHex() + "," + value.toHex() + "," + CsvHeader.HEX + end;
   }
 
   private static Optional<String> quoted(Bytes bytes) {

@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param key index of the column with the keys
  * @param value index of the column with the values
  * @param encoding index of the column that marks binary rows; -1 if there is none
+ * @param ttl index of the column with the times to live; -1 if there is none
  */
-record CsvHeader(List<String> names, int key, int value, int encoding) {
+record CsvHeader(List<String> names, int key, int value, int encoding, int ttl) {
   static final String HEX = "hex";
 
   /** Every row may be a repeated header. This limit saves copying long values for the check. */
@@ -31,7 +32,13 @@ record CsvHeader(List<String> names, int key, int value, int encoding) {
     }
     boolean marks = !key.equals("encoding") && !value.equals("encoding");
     return Optional.of(new CsvHeader(
-        names, names.indexOf(key), names.indexOf(value), marks ? names.indexOf("encoding") : -1));
+        names,
+        names.indexOf(key),
+        names.indexOf(value),
+        marks ? names.indexOf("encoding") : -1,
+        key.equals(KeyFormat.TTL) || value.equals(KeyFormat.TTL)
+            ? -1
+            : names.indexOf(KeyFormat.TTL)));
   }
 
   /** Removes blanks, quotes, and the byte order mark of a file that was appended to another. */
@@ -46,7 +53,7 @@ record CsvHeader(List<String> names, int key, int value, int encoding) {
 
   /** @throws IllegalArgumentException if a column that is read occurs twice */
   void requireUnique() {
-    for (int column : List.of(key, value, encoding)) {
+    for (int column : List.of(key, value, encoding, ttl)) {
       if (column >= 0 && Collections.frequency(names, names.get(column)) > 1) {
         throw new IllegalArgumentException(
             "the header has the column '" + names.get(column) + "' twice");
@@ -58,7 +65,7 @@ record CsvHeader(List<String> names, int key, int value, int encoding) {
   List<String> ignored() {
     List<String> ignored = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      if (i != key && i != value && i != encoding) {
+      if (i != key && i != value && i != encoding && i != ttl) {
         ignored.add(names.get(i).isEmpty() ? "column " + (i + 1) : "'" + names.get(i) + "'");
       }
     }
@@ -91,5 +98,9 @@ record CsvHeader(List<String> names, int key, int value, int encoding) {
           + UnicodeText.excerpt(mark) + "'; a field with a separator needs quotes");
     }
     return !mark.isEmpty();
+  }
+
+  long ttlMillis(List<String> row) {
+    return ttl >= 0 && ttl < row.size() ? KeyFormat.ttlMillis(row.get(ttl)) : 0;
   }
 }

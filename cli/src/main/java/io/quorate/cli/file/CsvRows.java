@@ -250,9 +250,10 @@ final class CsvRows {
     String key = row.get(header.key());
     String value = row.get(header.value());
     if (header.isHex(row)) {
-      sink.accept(UnicodeText.fromHex(key), UnicodeText.fromHex(value), line);
+      sink.accept(
+          UnicodeText.fromHex(key), UnicodeText.fromHex(value), header.ttlMillis(row), line);
     } else {
-      sink.accept(options.decode(key), options.decode(value), line);
+      sink.accept(options.decode(key), options.decode(value), header.ttlMillis(row), line);
     }
   }
 }

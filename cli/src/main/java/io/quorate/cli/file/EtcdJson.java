@@ -101,6 +101,6 @@ final class EtcdJson {
     }
     keys++;
     values += value.isEmpty() ? 0 : 1;
-    sink.accept(key, value, parser.currentLocation().getLineNr());
+    sink.accept(key, value, 0, parser.currentLocation().getLineNr());
   }
 }

@@ -65,7 +65,7 @@ final class JsonLines {
     this.sink = sink;
   }
 
-  static String line(Bytes key, Bytes value, boolean hex) {
+  static String line(Bytes key, Bytes value, long ttlMillis, boolean hex) {
     Map<String, Object> object = new LinkedHashMap<>();
     if (hex) {
       object.put("key" + HEX, key.toHex());
@@ -73,6 +73,9 @@ final class JsonLines {
     } else {
       BytesWriter.TEXT.put(object, "key", key);
       BytesWriter.TEXT.put(object, "value", value);
+    }
+    if (ttlMillis != 0) {
+      object.put(KeyFormat.TTL, ttlMillis);
     }
     return Output.text(object) + "\n";
   }
@@ -126,6 +129,7 @@ final class JsonLines {
     EtcdJson etcd = new EtcdJson(parser, sink);
     List<Field> candidates = new ArrayList<>(2);
     String other = null;
+    long ttlMillis = 0;
     Encoded export = Encoded.NONE;
     for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
       boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
@@ -135,6 +139,9 @@ final class JsonLines {
         if (candidates.size() > MAX_CANDIDATES) {
           throw repeated(name);
         }
+      } else if (name.equalsIgnoreCase(KeyFormat.TTL)) {
+        ttlMillis =
+            parser.hasToken(JsonToken.VALUE_NULL) ? 0 : KeyFormat.ttlMillis(parser.getText());
       } else {
         other = name;
         export = OF_EXPORTS.getOrDefault(name, export);
@@ -154,10 +161,11 @@ final class JsonLines {
     if (other != null && !options.choosesColumns()) {
       throw unknown(other);
     }
-    accept(candidates, export, line);
+    accept(candidates, export, ttlMillis, line);
   }
 
-  private void accept(List<Field> candidates, Encoded export, long line) throws IOException {
+  private void accept(List<Field> candidates, Encoded export, long ttlMillis, long line)
+      throws IOException {
     Encoded encoded = options.base64().orElse(Encoded.NONE);
     Bytes key = bytes(candidates, options.keyColumn(), encoded == Encoded.ALL);
     // For an empty value, etcd omits the field, and Consul's API writes null.
@@ -176,7 +184,7 @@ final class JsonLines {
     } else {
       hasPlain = true;
     }
-    sink.accept(key, value, line);
+    sink.accept(key, value, ttlMillis, line);
   }
 
   private static boolean isBase64(Bytes text) {

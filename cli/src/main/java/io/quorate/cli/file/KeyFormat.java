@@ -16,10 +16,17 @@ public enum KeyFormat {
   /** Comma-separated values with a header. */
   CSV;
 
+  /** The optional field or column with a key's time to live. */
+  static final String TTL = "ttl_ms";
+
   /** Receives the content of a file. */
   public interface Sink {
-    /** Receives a key. It may throw {@link IllegalArgumentException} for an invalid one. */
-    void accept(Bytes key, Bytes value, long line) throws IOException;
+    /**
+     * Receives a key. It may throw {@link IllegalArgumentException} for an invalid one.
+     *
+     * @param ttlMillis 0 if the key does not expire
+     */
+    void accept(Bytes key, Bytes value, long ttlMillis, long line) throws IOException;
 
     /** Receives a message about a part of the file that is left out. */
     void warn(String message);
@@ -70,7 +77,19 @@ public enum KeyFormat {
   }
 
   /** Writes a key. With {@code hex}, text is written in hexadecimal, too. */
-  public void write(PrintWriter out, Bytes key, Bytes value, boolean hex) {
-    out.print(this == JSONL ? JsonLines.line(key, value, hex) : CsvExport.row(key, value, hex));
+  public void write(PrintWriter out, Bytes key, Bytes value, long ttlMillis, boolean hex) {
+    out.print(
+        this == JSONL
+            ? JsonLines.line(key, value, ttlMillis, hex)
+            : CsvExport.row(key, value, ttlMillis, hex));
+  }
+
+  /** Parses the field {@link #TTL}. An empty one means that the key does not expire. */
+  static long ttlMillis(String text) {
+    if (!text.strip().matches("\\d{0,15}")) {
+      throw new IllegalArgumentException(
+          TTL + " must be a number of milliseconds, not '" + UnicodeText.excerpt(text) + "'");
+    }
+    return text.isBlank() ? 0 : Long.parseLong(text.strip());
   }
 }

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -242,9 +243,9 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     @Override
-    public void accept(Bytes key, Bytes value, long line) throws IOException {
+    public void accept(Bytes key, Bytes value, long ttlMillis, long line) throws IOException {
       keys++;
-      load.add(key, value, name + ", line " + line);
+      load.add(key, value, Duration.ofMillis(ttlMillis), name + ", line " + line);
     }
 
     @Override

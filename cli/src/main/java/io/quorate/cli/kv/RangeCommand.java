@@ -12,9 +12,11 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
+import io.quorate.datamove.backup.LeaseGrants;
 import io.quorate.model.KeyRange;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,7 @@ public final class RangeCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "jsonl or csv: print keys and values as import reads them, without revisions, leases and times to live.")
+          "jsonl or csv: print keys, values and times to live as import reads them. A key under a lease gets the time to live of the lease.")
   private @Nullable KeyFormat format;
 
   @Mixin
@@ -91,7 +93,7 @@ public final class RangeCommand implements Callable<Integer> {
       } else {
         RangeResult result = client.range(range, options()).join();
         printHead(result.revision(), result.count(), result.more());
-        printKeys(result.kvs(), true);
+        printKeys(client, result.kvs(), true);
       }
       if (output.isJson()) {
         output.writer().println(countOnly ? "}" : "]}");
@@ -113,7 +115,7 @@ public final class RangeCommand implements Callable<Integer> {
     for (Optional<RangeResult> page = pages.next().join();
         page.isPresent();
         page = pages.next().join()) {
-      printKeys(page.get().kvs(), first);
+      printKeys(client, page.get().kvs(), first);
       first = false;
     }
   }
@@ -129,12 +131,18 @@ public final class RangeCommand implements Callable<Integer> {
     }
   }
 
-  private void printKeys(List<KeyValue> kvs, boolean first) {
+  private void printKeys(QuorateClient client, List<KeyValue> kvs, boolean first) {
+    Map<Long, Long> leaseSeconds = format == null ? Map.of() : LeaseGrants.secondsOf(client, kvs);
     PrintWriter out = output.writer();
     String separator = first ? "" : ",";
     for (KeyValue kv : kvs) {
       if (format != null) {
-        format.write(out, kv.key(), kv.value(), cluster.isHex());
+        format.write(
+            out,
+            kv.key(),
+            kv.value(),
+            kv.lease() == 0 ? kv.ttlMillis() : 1_000 * leaseSeconds.getOrDefault(kv.lease(), 1L),
+            cluster.isHex());
       } else if (output.isJson()) {
         out.print(separator + Output.text(cluster.json(kv)));
         separator = ",";

@@ -112,19 +112,6 @@ public final class ClientOptions {
         : new NamespaceCopies(client).fill(namespace(), work));
   }
 
-  /**
-   * Refuses a copy of the cluster that would leave namespaces out.
-   *
-   * @param advice ends the message
-   */
-  public void requireNamespaceChosen(QuorateClient client, String advice) {
-    if (namespace().isEmpty() && client.namespaces().list().join().size() > 1) {
-      throw new IllegalArgumentException(
-          "the cluster has several namespaces: choose one with --namespace, such as 'default', "
-              + advice);
-    }
-  }
-
   /** Runs the work with a client of another cluster, with the same timeouts and certificates. */
   public <T> T withClient(
       String pd, String user, String namespace, Function<QuorateClient, T> work) {

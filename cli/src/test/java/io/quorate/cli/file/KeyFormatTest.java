@@ -41,7 +41,7 @@ class KeyFormatTest {
     final List<String> warnings = new ArrayList<>();
 
     @Override
-    public void accept(Bytes key, Bytes value, long line) {
+    public void accept(Bytes key, Bytes value, long ttlMillis, long line) {
       keys.put(key, value);
     }
 
@@ -126,7 +126,7 @@ class KeyFormatTest {
     StringWriter file = new StringWriter();
     PrintWriter out = new PrintWriter(file);
     format.writeHeader(out);
-    all.forEach((key, value) -> format.write(out, key, value, false));
+    all.forEach((key, value) -> format.write(out, key, value, 0, false));
     assertThat(read(format, file.toString(), StandardCharsets.UTF_8)).isEqualTo(all);
   }
 
@@ -315,7 +315,7 @@ class KeyFormatTest {
   @ParameterizedTest
   @ValueSource(strings = {"=1+1", " +A1", "-1+1", "@SUM(A1)", "\t=1", "a;=1+1"})
   void aFormulaIsExportedInHexadecimal(String formula) {
-    assertThat(CsvExport.row(utf8("a"), utf8(formula), false)).matches("61,\\p{XDigit}+,hex\n");
-    assertThat(CsvExport.row(utf8(formula), utf8("a"), false)).matches("\\p{XDigit}+,61,hex\n");
+    assertThat(CsvExport.row(utf8("a"), utf8(formula), 0, false)).matches("61,\\p{XDigit}+,hex,\n");
+    assertThat(CsvExport.row(utf8(formula), utf8("a"), 0, false)).matches("\\p{XDigit}+,61,hex,\n");
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.datamove.backup;
 
 import io.quorate.api.Internal;
+import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
@@ -13,8 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Grants leases that existed in another cluster. They are held until their keys are copied and
@@ -117,5 +122,20 @@ public final class LeaseGrants {
       }
     }
     running.forEach(CompletableFuture::join);
+  }
+
+  /**
+   * Returns the granted time to live of each lease that some keys have. One that has ended counts
+   * with a second.
+   */
+  public static Map<Long, Long> secondsOf(KvClient client, Collection<KeyValue> kvs) {
+    Map<Long, Long> seconds = new ConcurrentHashMap<>();
+    forEach(
+        kvs.stream().map(KeyValue::lease).filter(lease -> lease != 0).collect(Collectors.toSet()),
+        lease -> client
+            .leases()
+            .timeToLive(lease, false)
+            .thenAccept(status -> seconds.put(lease, Math.max(1, status.grantedTtlSeconds()))));
+    return seconds;
   }
 }

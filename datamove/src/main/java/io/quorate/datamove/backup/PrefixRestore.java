@@ -2,13 +2,12 @@ package io.quorate.datamove.backup;
 
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
-import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
-import io.quorate.client.TxnOp;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.bulk.PutIfAbsent;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TokenBucket;
 import io.quorate.datamove.auth.AuthTarget;
@@ -187,11 +186,7 @@ public final class PrefixRestore {
 
   /** A key that a client has written meanwhile stays. */
   private CompletableFuture<?> put(KeyValue kv) {
-    return client
-        .txn()
-        .when(Compare.absent(kv.key()))
-        .then(TxnOp.put(kv.key(), kv.value(), kv.putOptions()))
-        .commit()
+    return PutIfAbsent.put(client, kv.key(), kv.value(), kv.putOptions())
         .handle((done, failure) -> {
           // A lease that ended meanwhile would have deleted the key.
           if (failure != null

@@ -1,5 +1,6 @@
 package io.quorate.datamove.etcd;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -12,6 +13,7 @@ import io.quorate.auth.AuthError;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.Outage;
 import io.quorate.client.migration.EtcdChannel;
+import io.quorate.model.Bytes;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import java.time.Duration;
@@ -54,6 +56,15 @@ public final class EtcdClient implements AutoCloseable {
   public EtcdClient(EtcdChannel channel, Optional<Login> login) {
     this.channel = channel;
     this.login = login;
+  }
+
+  /**
+   * Returns the start or the end of a range in etcd's form, which has a zero byte for "unbounded".
+   *
+   * @hidden
+   */
+  public static ByteString border(Bytes key) {
+    return (key.isEmpty() ? key.next() : key).toByteString();
   }
 
   /** Limits one attempt of a request. */

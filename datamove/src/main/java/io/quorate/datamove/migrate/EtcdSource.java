@@ -1,6 +1,5 @@
 package io.quorate.datamove.migrate;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.Role;
@@ -33,9 +32,6 @@ import java.util.function.Function;
 
 /** Reads from the etcd cluster that is copied. Thread-safe. Blocks. */
 public final class EtcdSource {
-  /** A range end that includes all later keys. */
-  private static final ByteString TO_THE_END = ByteString.copyFrom(new byte[1]);
-
   private final EtcdClient etcd;
 
   /**
@@ -68,7 +64,7 @@ public final class EtcdSource {
 
   private RangeResponse newest() {
     RangeRequest any = RangeRequest.newBuilder()
-        .setKey(TO_THE_END)
+        .setKey(EtcdClient.border(Bytes.EMPTY))
         .setLimit(1)
         .setKeysOnly(true)
         .build();
@@ -77,8 +73,8 @@ public final class EtcdSource {
 
   private static RangeRequest.Builder allFrom(Bytes from) {
     return RangeRequest.newBuilder()
-        .setKey(from.isEmpty() ? TO_THE_END : from.toByteString())
-        .setRangeEnd(TO_THE_END);
+        .setKey(EtcdClient.border(from))
+        .setRangeEnd(EtcdClient.border(Bytes.EMPTY));
   }
 
   /**

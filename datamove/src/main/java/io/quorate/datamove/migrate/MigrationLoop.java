@@ -16,6 +16,7 @@ import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
 import io.quorate.datamove.etcd.EtcdUnavailableException;
+import io.quorate.datamove.etcd.EtcdWatch;
 import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.CopyRun;
 import io.quorate.datamove.transfer.ProgressListener;
@@ -349,7 +350,8 @@ public final class MigrationLoop {
     while (true) {
       try (KeyCopy copy =
               new KeyCopy(source, client, attempt.target(), settings.parallel(), state);
-          EtcdWatch watch = new EtcdWatch(source, state.followed(), TIMEOUT)) {
+          EtcdWatch watch =
+              new EtcdWatch(source.client(), KeyRange.ALL, state.followed(), TIMEOUT)) {
         copy.start();
         return follow(attempt, copy, watch);
       } catch (EtcdWatch.CompactedException e) {

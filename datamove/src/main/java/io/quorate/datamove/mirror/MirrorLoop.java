@@ -99,7 +99,7 @@ public final class MirrorLoop {
     try (MirrorTarget to = target) {
       boolean closedSource = new AuthTarget(source).isEnabled();
       long cluster = source.placement().keyspaceId().join();
-      MirrorSink sink = new MirrorSink(to, settings, cluster);
+      MirrorSink sink = new MirrorSink(source, to, settings, cluster);
       requireDistinct(cluster);
       // Before the lock: a process with other options must not wait as a standby.
       sink.requireSameSource();

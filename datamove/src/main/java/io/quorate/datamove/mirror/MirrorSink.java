@@ -1,6 +1,7 @@
 package io.quorate.datamove.mirror;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.BufferedChangeSink;
@@ -8,15 +9,16 @@ import io.quorate.client.changes.ChangeBatch;
 import io.quorate.client.changes.ChangeSinkException;
 import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.changes.Outage;
-import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.concurrent.Futures;
+import io.quorate.datamove.backup.LeaseGrants;
 import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.datamove.sink.FeedPlan;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,9 +31,8 @@ final class MirrorSink implements BufferedChangeSink {
   private final MirrorTarget target;
   private final MirrorLoop.Settings settings;
   private final FeedPlan source;
-  private final Bytes checkpointKey;
-  private final Bytes sourceKey;
-  private final Bytes intoKey;
+  private final OwnKeys keys;
+  private final QuorateClient client;
   private volatile boolean locked;
   private Optional<Checkpoint> stored = Optional.empty();
 
@@ -45,40 +46,41 @@ final class MirrorSink implements BufferedChangeSink {
    * @param target remains open
    * @param cluster id of the source
    */
-  MirrorSink(MirrorTarget target, MirrorLoop.Settings settings, long cluster) {
+  MirrorSink(
+      QuorateClient client, MirrorTarget target, MirrorLoop.Settings settings, long cluster) {
     this.target = target;
     this.settings = settings;
     this.source = FeedPlan.of(cluster, KeyRange.prefix(settings.prefix()));
-    this.checkpointKey = ownKey("checkpoint");
-    this.sourceKey = ownKey("source");
-    this.intoKey = ownKey("into");
-  }
-
-  private Bytes ownKey(String name) {
-    return MirrorTarget.OWN_KEYS.concat(Bytes.utf8(settings.name() + "/" + name));
+    this.client = client;
+    this.keys = new OwnKeys(settings.name());
   }
 
   /** Returns whether a mirror with this name has written to the target before. */
   boolean hasStarted() {
-    return target.get(checkpointKey).isPresent();
+    return target.get(keys.checkpoint()).isPresent();
   }
 
   /**
-   * Throws if the target's checkpoint belongs to another cluster or other keys. Older versions did
-   * not record that.
+   * Throws if the target was promoted, or if its checkpoint belongs to another cluster or other
+   * keys. Older versions did not record that.
    */
   void requireSameSource() {
-    if (!hasStarted()) {
+    Optional<Bytes> checkpoint = target.get(keys.checkpoint());
+    if (checkpoint.isEmpty()) {
       return;
     }
+    if (checkpoint.get().toUtf8().startsWith(OwnKeys.PROMOTED)) {
+      throw new ChangeSinkException("the target was promoted, which has ended mirror "
+          + settings.name() + " for good: do not start it again");
+    }
     String place = "mirror " + settings.name() + " in the target";
-    String remedy = "delete its copy and the keys with the prefix " + ownKey("")
+    String remedy = "delete its copy and the keys with the prefix " + keys.prefix()
         + " there, or choose another --name and --into-prefix";
     target
-        .get(sourceKey)
+        .get(keys.source())
         .ifPresent(
             text -> FeedPlan.parse(text.toUtf8(), place).requireSameSource(source, place, remedy));
-    Bytes into = target.get(intoKey).orElse(settings.into());
+    Bytes into = target.get(keys.into()).orElse(settings.into());
     if (!into.equals(settings.into())) {
       throw new ChangeSinkException(
           place + " writes to the prefix " + into + ", not " + settings.into() + ": " + remedy);
@@ -92,8 +94,9 @@ final class MirrorSink implements BufferedChangeSink {
       target.acquire(settings.name());
       locked = true;
       requireSameSource();
+      target.claim(settings.into());
       stored = target
-          .get(checkpointKey)
+          .get(keys.checkpoint())
           .map(value -> Checkpoint.parse(value.toUtf8()))
           .or(() -> settings.equalAt().map(Checkpoint::after));
       if (stored.isEmpty() && target.hasKeys(settings.into())) {
@@ -101,9 +104,9 @@ final class MirrorSink implements BufferedChangeSink {
             + ": delete them first, or choose another --into-prefix");
       }
       target.write(Map.of(
-          sourceKey,
+          keys.source(),
           MirrorTarget.Value.of(Bytes.utf8(source.encode())),
-          intoKey,
+          keys.into(),
           MirrorTarget.Value.of(settings.into())));
     });
     return stored;
@@ -116,39 +119,42 @@ final class MirrorSink implements BufferedChangeSink {
 
   @Override
   public void store(ChangeBatch batch) throws IOException, InterruptedException {
-    Map<Bytes, Optional<MirrorTarget.Value>> last = new LinkedHashMap<>();
-    for (KeyValue kv : batch.copied()) {
-      put(last, kv.key(), MirrorTarget.Value.of(kv));
-    }
-    for (WatchEvent event : batch.changes()) {
-      put(
-          last,
-          event.key(),
-          event.type() == WatchEvent.Type.PUT
-              ? MirrorTarget.Value.of(event.kv())
-              : Optional.empty());
-    }
+    Map<Bytes, Optional<KeyValue>> last = new LinkedHashMap<>();
+    batch.copied().forEach(kv -> last.put(kv.key(), Optional.of(kv)));
+    batch
+        .changes()
+        .forEach(event -> last.put(
+            event.key(),
+            Optional.of(event.kv()).filter(kv -> event.type() == WatchEvent.Type.PUT)));
+    last.keySet().removeIf(OwnKeys::isInternal);
     retriable(() -> {
       if (stored.isEmpty()) {
         // Before the first key: the next process must continue the copy of this revision.
         save(new Checkpoint(batch.checkpoint().revision(), Optional.of(settings.prefix())));
       }
-      target.write(last);
+      write(last);
       save(batch.checkpoint());
     });
   }
 
-  private void put(
-      Map<Bytes, Optional<MirrorTarget.Value>> last,
-      Bytes key,
-      Optional<MirrorTarget.Value> value) {
-    if (!key.startsWith(MirrorTarget.OWN_KEYS) && !key.startsWith(MigrationKeys.PREFIX)) {
-      last.put(settings.into().concat(key.slice(settings.prefix().length(), key.length())), value);
-    }
+  private void write(Map<Bytes, Optional<KeyValue>> last) throws IOException, InterruptedException {
+    Map<Long, Long> secondsByLease = LeaseGrants.secondsOf(
+        client, last.values().stream().flatMap(Optional::stream).toList());
+    Map<Bytes, Optional<MirrorTarget.Value>> values = new LinkedHashMap<>();
+    Map<Bytes, Long> leaseSeconds = new HashMap<>();
+    last.forEach((key, kv) -> {
+      Bytes copy = settings.into().concat(key.slice(settings.prefix().length(), key.length()));
+      values.put(copy, kv.flatMap(MirrorTarget.Value::of));
+      kv.map(KeyValue::lease)
+          .map(secondsByLease::get)
+          .ifPresent(seconds -> leaseSeconds.put(copy, seconds));
+    });
+    target.write(values, leaseSeconds);
   }
 
   private void save(Checkpoint checkpoint) throws IOException, InterruptedException {
-    target.write(Map.of(checkpointKey, MirrorTarget.Value.of(Bytes.utf8(checkpoint.toString()))));
+    target.write(
+        Map.of(keys.checkpoint(), MirrorTarget.Value.of(Bytes.utf8(checkpoint.toString()))));
     stored = Optional.of(checkpoint);
   }
 

@@ -37,6 +37,13 @@ public interface MirrorTarget extends AutoCloseable {
    */
   void acquire(String name) throws IOException, InterruptedException;
 
+  /**
+   * Follows {@link #acquire}. From now on, the target throws
+   * {@link io.quorate.client.changes.ChangeSinkException} if another client has written a key with
+   * the prefix since the mirror began.
+   */
+  default void claim(Bytes prefix) throws IOException, InterruptedException {}
+
   /** Returns the id of the cluster. */
   long cluster();
 
@@ -58,6 +65,16 @@ public interface MirrorTarget extends AutoCloseable {
    * @throws IOException if the lock was lost
    */
   void write(Map<Bytes, Optional<Value>> keys) throws IOException, InterruptedException;
+
+  /**
+   * Same as {@link #write(Map)}, for keys of which some have a lease in the source.
+   *
+   * @param leaseSeconds for how long each of these keys stays after a promotion
+   */
+  default void write(Map<Bytes, Optional<Value>> keys, Map<Bytes, Long> leaseSeconds)
+      throws IOException, InterruptedException {
+    write(keys);
+  }
 
   /** Lets the next mirror work. */
   @Override

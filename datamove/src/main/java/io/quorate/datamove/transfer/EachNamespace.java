@@ -73,7 +73,6 @@ public final class EachNamespace {
   private final BlockingQueue<RuntimeException> failureOfDefault = new ArrayBlockingQueue<>(1);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(DaemonThreads.named("namespace-transfer"));
-  private final Map<Integer, Long> failedAtNanos = new ConcurrentHashMap<>();
 
   public EachNamespace(QuorateClient operator, Consumer<String> lines, Transfer transfer) {
     this(operator, lines, transfer, false);
@@ -135,12 +134,6 @@ public final class EachNamespace {
     }
   }
 
-  /** Returns whether a transfer has failed, and has not run for a while since. Thread-safe. */
-  public boolean hasRecentFailure() {
-    long since = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(2 * RETRY_MILLIS);
-    return failedAtNanos.values().stream().anyMatch(at -> at - since > 0);
-  }
-
   private Optional<Listing> list(Set<Integer> covered) {
     try {
       List<NamespaceStatus> all = operator.namespaces().list().join();
@@ -183,8 +176,6 @@ public final class EachNamespace {
   }
 
   private void follow(List<NamespaceInfo> covered) {
-    Set<Integer> ids = covered.stream().map(NamespaceInfo::getId).collect(Collectors.toSet());
-    failedAtNanos.keySet().retainAll(ids);
     Set<String> labels = covered.stream().map(EachNamespace::label).collect(Collectors.toSet());
     running.forEach((label, job) -> {
       if (!labels.contains(label)) {
@@ -224,7 +215,7 @@ public final class EachNamespace {
       if (info.getId() == NamespaceKeys.DEFAULT) {
         failureOfDefault.offer(e);
       } else {
-        failedAtNanos.put(info.getId(), System.nanoTime());
+
         own.accept("failed, next attempt in " + RETRY_MILLIS / 1000 + " s: "
             + Futures.cause(e).getMessage());
       }

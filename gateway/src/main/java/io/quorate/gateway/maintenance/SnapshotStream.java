@@ -20,6 +20,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.StreamMemory;
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.etcd.SnapshotResponse;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -62,6 +63,7 @@ final class SnapshotStream {
   // Accessed only by the running step.
   private @Nullable PageReader pages;
   private CompletableFuture<Optional<RangeResult>> ahead = new CompletableFuture<>();
+  private String namespace = NamespaceKeys.DEFAULT_NAME;
   private long estimate;
   private long sent;
   private long keys;
@@ -95,7 +97,17 @@ final class SnapshotStream {
     call.setOnCancelHandler(this::end);
     Futures.ignore(memory
         .reserve()
-        .thenCompose(reserved -> client.placement().lookup(KeyRange.ALL, 0))
+        .thenCompose(reserved -> client.namespaces().list())
+        .thenCompose(namespaces -> {
+          if (namespaces.size() > 1) {
+            throw Status.FAILED_PRECONDITION
+                .withDescription(
+                    "quorate: the cluster has several namespaces, and a snapshot holds only one: use 'quorate backup'")
+                .asRuntimeException();
+          }
+          namespaces.forEach(own -> namespace = own.getInfo().getName());
+          return client.placement().lookup(KeyRange.ALL, 0);
+        })
         .thenCombine(
             history.hold(barrier, "etcd snapshot", 0, BARRIER_TTL), (listing, revision) -> {
               estimate = listing.regions().stream()
@@ -123,7 +135,7 @@ final class SnapshotStream {
     ahead = pages.next(Priority.BACKGROUND);
     send(new SnapshotFile.Head(client.placement().clusterId(), revision, System.currentTimeMillis())
         .encode());
-    send(BackupBlock.encode(List.of(BackupRecords.auth(auth))));
+    send(BackupBlock.encode(List.of(BackupRecords.auth(auth), BackupRecords.namespace(namespace))));
     List<KeyValue> records = leases.entrySet().stream()
         .map(lease -> BackupRecords.lease(lease.getKey(), lease.getValue()))
         .toList();

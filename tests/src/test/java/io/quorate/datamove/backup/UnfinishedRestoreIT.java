@@ -316,7 +316,8 @@ class UnfinishedRestoreIT {
   void compactedClusterAndNamespaceWithoutKeysTakeARestore() {
     try (EmbeddedCluster cluster = start()) {
       cluster.client().namespaces().create("shop").join();
-      for (QuorateClient client : List.of(cluster.client(), cluster.client().namespace("shop"))) {
+      for (QuorateClient client :
+          List.of(cluster.client().namespace("default"), cluster.client().namespace("shop"))) {
         compactAll(client);
         assertIsRestored(client);
       }

@@ -1,15 +1,14 @@
-package io.quorate.datamove.migrate;
+package io.quorate.datamove.etcd;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.quorate.api.Internal;
 import io.quorate.client.CopiedChange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
-import io.quorate.datamove.etcd.EtcdMessages;
-import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
@@ -27,17 +26,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of the source after a revision, in their order. Opens the watch again after a
+ * All changes of a range in etcd after a revision, in their order. Opens the watch again after a
  * failure. etcd sends each revision alone, so responses are requested ahead up to a limit, and
  * those at hand are returned together. Not thread-safe.
+ *
+ * @hidden
  */
-final class EtcdWatch implements AutoCloseable {
+@Internal
+public final class EtcdWatch implements AutoCloseable {
   private static final long RETRY_MILLIS = 200;
   private static final int AHEAD_BYTES = 16 << 20;
   private static final int TOGETHER_BYTES = 1 << 20;
-  private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
-  private final EtcdSource source;
+  private final EtcdClient etcd;
+  private final KeyRange range;
   private final Duration timeout;
   private long revision;
   private long last;
@@ -52,12 +54,12 @@ final class EtcdWatch implements AutoCloseable {
    *
    * @param revision all changes up to here were returned
    */
-  record Changes(List<CopiedChange> changes, long revision) {}
+  public record Changes(List<CopiedChange> changes, long revision) {}
 
   /** The source has removed changes that were not read yet. */
-  static final class CompactedException extends RuntimeException {
+  public static final class CompactedException extends RuntimeException {
     CompactedException(long revision) {
-      super("the source has removed the changes before revision " + revision);
+      super("etcd has removed the changes before revision " + revision);
     }
   }
 
@@ -68,14 +70,15 @@ final class EtcdWatch implements AutoCloseable {
    * @param timeout how long the watch is opened again before {@link EtcdUnavailableException} is
    *     thrown
    */
-  EtcdWatch(EtcdSource source, long after, Duration timeout) {
-    this.source = source;
+  public EtcdWatch(EtcdClient etcd, KeyRange range, long after, Duration timeout) {
+    this.etcd = etcd;
+    this.range = range;
     this.revision = after;
     this.timeout = timeout;
   }
 
   /** Returns the revision up to which all changes were returned. */
-  long revision() {
+  public long revision() {
     return revision;
   }
 
@@ -85,7 +88,7 @@ final class EtcdWatch implements AutoCloseable {
    * @return empty if there were none in time
    * @throws CompactedException if changes are missing
    */
-  Optional<Changes> poll(Duration wait) throws InterruptedException {
+  public Optional<Changes> poll(Duration wait) throws InterruptedException {
     Object pending = ended;
     if (pending != null) {
       ended = null;
@@ -131,7 +134,7 @@ final class EtcdWatch implements AutoCloseable {
   private void retryLater(Status status) throws InterruptedException {
     long now = System.nanoTime();
     failingSinceNanos = failingSinceNanos == 0 ? now : failingSinceNanos;
-    if (!source.client().canRetry(status)) {
+    if (!etcd.canRetry(status)) {
       throw new BackupException("etcd ended the watch: " + status.getDescription());
     }
     if (now - failingSinceNanos > timeout.toNanos()) {
@@ -179,11 +182,11 @@ final class EtcdWatch implements AutoCloseable {
 
     void start(long from) {
       try {
-        var out = WatchGrpc.newStub(source.client().authenticated()).watch(this);
+        var out = WatchGrpc.newStub(etcd.authenticated()).watch(this);
         out.onNext(WatchRequest.newBuilder()
             .setCreateRequest(WatchCreateRequest.newBuilder()
-                .setKey(ALL)
-                .setRangeEnd(ALL)
+                .setKey(EtcdClient.border(range.start()))
+                .setRangeEnd(EtcdClient.border(range.end()))
                 .setStartRevision(from)
                 .setFragment(true))
             .build());
