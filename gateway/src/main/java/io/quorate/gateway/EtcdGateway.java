@@ -83,6 +83,7 @@ public final class EtcdGateway implements AutoCloseable {
   private final Surroundings context;
   private final NamespaceSelector selector;
   private final NamespaceRouter router;
+  private final Access accessOfDefault;
   private final List<ServerServiceDefinition> ofDefault;
   private final Port shared;
   private final LeaderProbe leader;
@@ -108,6 +109,8 @@ public final class EtcdGateway implements AutoCloseable {
     this.leader = new LeaderProbe(client);
     leader.repeat("check of refused memory", () -> requestMemory.checkRefusals(System.nanoTime()));
     this.selector = new NamespaceSelector(client.placement());
+    this.accessOfDefault = new Access(client, context.key().isPresent(), /* cluster= */ null);
+    leader.repeat("update of users and roles", accessOfDefault::followChanges);
     this.router = new NamespaceRouter(client, this::servicesOf);
     this.ofDefault = servicesOf(NamespaceKeys.DEFAULT, client);
     this.health = healthWith(context.alarm());
@@ -129,12 +132,9 @@ public final class EtcdGateway implements AutoCloseable {
 
   private List<ServerServiceDefinition> servicesOf(int namespace, QuorateClient client) {
     ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
-    Access access = new Access(
-        client, context.key().isPresent(), /* polled= */ namespace == NamespaceKeys.DEFAULT);
-    if (namespace == NamespaceKeys.DEFAULT) {
-      leader.repeat("update of users and roles", access::followChanges);
-    }
-
+    Access access = namespace == NamespaceKeys.DEFAULT
+        ? accessOfDefault
+        : new Access(client, context.key().isPresent(), accessOfDefault);
     RequestMemory memory = requestMemory.of(namespace);
     WaiterQueue line = new WaiterQueue(client, memory.pool(RequestMemory.State.ETCD_WATCHES));
 

@@ -113,7 +113,7 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
 
   /**
    * Selects the namespace of a call on the port of a namespace. Users of {@code default} mean
-   * nothing there. Pure.
+   * nothing there. While {@code default} requires a login, so does this port. Pure.
    */
   public static Selection onPort(
       Principal caller, int port, NamespaceTable table, AuthImage ofDefault) {
@@ -130,7 +130,9 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
       return refused(AuthError.PERMISSION_DENIED);
     }
     boolean withoutToken = caller.isCertified() || caller.kind() == Principal.Kind.ANONYMOUS;
-    return asTenant(served.get(), withoutToken ? Principal.ANONYMOUS : Principal.UNPROVEN);
+    Principal unknown = withoutToken ? Principal.ANONYMOUS : Principal.UNPROVEN;
+    // A caller within a namespace is checked even if that has not enabled authentication.
+    return asTenant(served.get(), ofDefault.enabled() ? unknown.in(id) : unknown);
   }
 
   private static Selection byName(Principal caller, NamespaceTable table, AuthImage ofDefault) {

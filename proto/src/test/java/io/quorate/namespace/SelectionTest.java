@@ -69,9 +69,11 @@ class SelectionTest {
         .isEqualTo(Selection.accepted(1, ROOT.in(1)));
     assertThat(onPort(Principal.certified("blog/root")).refusal())
         .contains(AuthError.PERMISSION_DENIED);
-    assertThat(onPort(ROOT)).isEqualTo(Selection.accepted(1, Principal.ANONYMOUS));
+    assertThat(onPort(ROOT)).isEqualTo(Selection.accepted(1, Principal.ANONYMOUS.in(1)));
+    assertThat(Selection.onPort(Principal.ANONYMOUS, PORT, TABLE, AuthImage.EMPTY))
+        .isEqualTo(Selection.accepted(1, Principal.ANONYMOUS));
     assertThat(onPort(Principal.user("root", 9)))
-        .isEqualTo(Selection.accepted(1, Principal.UNPROVEN));
+        .isEqualTo(Selection.accepted(1, Principal.UNPROVEN.in(1)));
   }
 
   @Test

@@ -80,7 +80,7 @@ class EtcdDifferenceIT {
     Channel shared = cluster.channel(cluster.processes.storeAddress(1));
     namespaces = Map.of(
         "default", NamespaceCluster.with(cluster.login("root"), shared),
-        "port", cluster.port(port),
+        "port", NamespaceCluster.with(cluster.login("port/root"), cluster.port(port)),
         "login", NamespaceCluster.with(cluster.login("login/root"), shared));
   }
 

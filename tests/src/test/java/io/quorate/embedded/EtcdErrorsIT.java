@@ -20,7 +20,10 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
 import io.quorate.client.Namespaces;
+import io.quorate.client.QuorateClient;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.NamespaceRoot;
@@ -695,11 +698,11 @@ class EtcdErrorsIT {
     try {
       namesAndRoles(auth(root));
       doors(root);
+      suspendedNamespace();
     } finally {
       auth(root).authDisable(AuthDisableRequest.getDefaultInstance());
     }
     unknownNamespace();
-    suspendedNamespace();
     for (AuthError error : AuthError.values()) {
       assertThat(provoked).as("%s is in no table", error).contains(error.text());
     }
@@ -716,11 +719,19 @@ class EtcdErrorsIT {
   }
 
   private static void suspendedNamespace() {
+    try (QuorateClient root = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
+        .withCredentials(Credentials.user("root", "secret")))) {
+      suspendedNamespace(root);
+      root.namespaces().drop("unpaid").join();
+    }
+  }
+
+  private static void suspendedNamespace(QuorateClient root) {
     await()
         .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .until(() -> cluster.client().placement().oracle().current().join().featureLevel()
+        .until(() -> root.placement().oracle().current().join().featureLevel()
             >= Protocol.NAMESPACE_ISOLATION);
-    Namespaces namespaces = cluster.client().namespaces();
+    Namespaces namespaces = root.namespaces();
     namespaces
         .create(
             "unpaid",

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
 import io.grpc.Deadline;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.auth.Callers;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.BlockingWatch;
 import io.quorate.client.DeleteOptions;
@@ -275,10 +277,12 @@ class NamespaceIT {
   @Test
   void aPortServesGrpcAndJsonAndListsItself() throws Exception {
     Channel channel = cluster.port(port);
-    put(channel, A);
+    Metadata login = cluster.login("shop/root");
+    put(NamespaceCluster.with(login, channel), A);
     HttpRequest json = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/put"))
         .version(HttpClient.Version.HTTP_1_1)
         .header("Grpc-Metadata-quorate-namespace", "2")
+        .header("Authorization", login.get(Callers.TOKEN))
         .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"eg==\"}"))
         .build();
     assertThat(HttpClient.newHttpClient()
@@ -287,7 +291,7 @@ class NamespaceIT {
         .contains("revision");
 
     assertThat(keys(shop)).containsExactly(A, Z);
-    assertThat(ClusterGrpc.newBlockingStub(channel)
+    assertThat(ClusterGrpc.newBlockingStub(NamespaceCluster.with(login, channel))
             .memberList(MemberListRequest.getDefaultInstance())
             .getMembersList())
         .allMatch(member -> member.getClientURLs(0).endsWith(":" + port));

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.auth.Callers;
 import io.quorate.auth.TxnSecret;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Namespaces;
 import io.quorate.client.PutOptions;
@@ -35,6 +38,11 @@ import io.quorate.proto.RequestBatch;
 import io.quorate.proto.Response;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
+import io.quorate.proto.etcd.AuthDisableRequest;
+import io.quorate.proto.etcd.AuthEnableRequest;
+import io.quorate.proto.etcd.AuthGrpc;
+import io.quorate.proto.etcd.AuthUserAddRequest;
+import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.MaintenanceGrpc;
 import io.quorate.proto.etcd.MoveLeaderRequest;
@@ -154,9 +162,10 @@ class TenantsIT {
   @Test
   void theNextTenantOnAPortIsClosedToTheClientsOfTheFirst() throws Exception {
     int port = FreePorts.take(1).get(0);
-    namespaces.create("first", settings().setPort(port).build()).join();
+    namespaces.create("first", settings().setPort(port).build(), ROOT).join();
     Channel channel = cluster.port(port);
-    ReceivedResponses<WatchResponse> watch = watch(channel);
+    ReceivedResponses<WatchResponse> watch =
+        watch(NamespaceCluster.with(cluster.login("first/root"), channel));
 
     namespaces.drop("first").join();
     create("second", settings().setPort(port)).blocking().put(KEY, KEY);
@@ -171,6 +180,61 @@ class TenantsIT {
                 "etcd_debugging_mvcc_keys_total 1",
                 "grpc_method=\"Put\"")
             .doesNotContain("quorate_", "grpc_method=\"Watch\""));
+  }
+
+  @Test
+  void aNamespaceIsAsClosedAsItsClusterAndItsPasswordIsNeverUseless() throws Exception {
+    try (EmbeddedCluster open =
+        EmbeddedCluster.builder().stores(1).clusterKey(cluster.key).start()) {
+      int port = FreePorts.take(1).get(0);
+      open.client()
+          .namespaces()
+          .create("early", settings().setPort(port).build())
+          .join();
+      Channel anonymous = cluster.port(port);
+      put(anonymous);
+      ReceivedResponses<WatchResponse> watch = watch(anonymous);
+      try (QuorateClient early = open.client().namespace("early")) {
+        Users.administer(early, "user_add {name: 'root' password: 'secret'}");
+        Users.administer(early, "grant_role {user: 'root' role: 'root'}");
+        assertThatThrownBy(() -> Users.administer(early, "enable {}"))
+            .hasMessageContaining("'quorate auth enable' first");
+      }
+      assertThatThrownBy(() ->
+              open.client().namespaces().create("own", settings().build(), ROOT).join())
+          .hasMessageContaining("'quorate auth enable' first");
+
+      Users.addRoot(open);
+      Users.enable(open);
+
+      assertThatThrownBy(() -> put(anonymous)).hasMessageContaining("user name is empty");
+      AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(anonymous);
+      assertThatThrownBy(
+              () -> auth.userAdd(AuthUserAddRequest.newBuilder().setName("x").build()))
+          .hasMessageContaining("user name is empty");
+      Metadata login = new Metadata();
+      login.put(
+          Callers.TOKEN,
+          auth.authenticate(AuthenticateRequest.newBuilder()
+                  .setName("root")
+                  .setPassword("secret")
+                  .build())
+              .getToken());
+      Channel tenant = NamespaceCluster.with(login, anonymous);
+      put(tenant);
+      assertEndsWithoutEvents(watch);
+
+      try (QuorateClient root = QuorateClient.open(ClientConfig.of(open.pdAddresses())
+          .withCredentials(Credentials.user("root", "secret")))) {
+        AuthGrpc.newBlockingStub(tenant).authEnable(AuthEnableRequest.getDefaultInstance());
+        assertThatThrownBy(() -> Users.administer(root, "disable {}"))
+            .hasMessageContaining("--namespace early");
+        AuthGrpc.newBlockingStub(tenant).authDisable(AuthDisableRequest.getDefaultInstance());
+        assertThatThrownBy(() -> put(anonymous)).hasMessageContaining("user name is empty");
+        Users.administer(root, "disable {}");
+      }
+      put(anonymous);
+    }
   }
 
   private static String metrics(int port) throws Exception {

@@ -57,7 +57,8 @@ public final class EtcdStore implements AsyncStore {
     }
     Optional<EtcdClient.Login> login = Optional.of(options.login())
         .filter(user -> !user.isEmpty())
-        .map(user -> new EtcdClient.Login(Passwords.name(user), Passwords.of(user)));
+        .map(user ->
+            new EtcdClient.Login(Passwords.name(user), Passwords.of(user, Passwords.Source.USER)));
     List<Endpoint> endpoints =
         new ArrayList<>(Endpoint.parseList(addresses.replaceAll("https?://", "")));
     this.timeout = options.timeout();

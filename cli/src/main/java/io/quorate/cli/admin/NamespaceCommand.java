@@ -8,7 +8,6 @@ import io.quorate.cli.option.Output;
 import io.quorate.cli.option.Passwords;
 import io.quorate.cli.text.Quantities;
 import io.quorate.console.json.NamespaceJson;
-import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.NamespaceRoot;
 import io.quorate.proto.NamespaceSettings;
@@ -121,7 +120,8 @@ public final class NamespaceCommand implements Runnable {
     @Option(
         names = "--root-password",
         paramLabel = "PASSWORD",
-        description = "Enable authentication from the start, with this password for the user root.")
+        description =
+            "Enable authentication from the start, with this password for the user root. It must be enabled in 'default'.")
     private @Nullable String password;
 
     @Option(
@@ -168,27 +168,10 @@ public final class NamespaceCommand implements Runnable {
       @Mixin ClientOptions cluster,
       @Mixin Output output) {
     Optional<NamespaceRoot> root = login.given(name.value);
-    boolean closed = cluster.withOperator(client -> {
-      boolean enabled = new AuthTarget(client).isEnabled();
-      PlacementChange.await(
-          root.isPresent()
-              ? client.namespaces().create(name.value, settings.given(), root.get())
-              : client.namespaces().create(name.value, settings.given()));
-      return enabled;
-    });
-    if (!closed) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "warning: every client of the cluster can enter and drop every namespace until you run 'quorate auth enable'");
-    }
-    if (root.isEmpty() && settings.given().getPort() != 0) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "warning: every client can use port " + settings.given().getPort()
-                  + " until authentication is enabled in the namespace; --root-password enables it from the start");
-    }
+    cluster.withOperator(client -> PlacementChange.await(
+        root.isPresent()
+            ? client.namespaces().create(name.value, settings.given(), root.get())
+            : client.namespaces().create(name.value, settings.given())));
     return done(output, name, "created");
   }
 

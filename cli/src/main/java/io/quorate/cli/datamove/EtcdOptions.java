@@ -16,17 +16,22 @@ final class EtcdOptions {
       paramLabel = "NAME[:PASSWORD]",
       defaultValue = "",
       description =
-          "User of etcd, if authentication is enabled there. Without a password, QUORATE_PASSWORD is used, else the command prompts for it.")
+          "User of etcd, if authentication is enabled there. Without a password, QUORATE_ETCD_PASSWORD is used, else the command prompts for it.")
   private String user = "";
 
   @Mixin
   private EtcdTlsOptions tls = new EtcdTlsOptions();
 
+  boolean hasCertificate() {
+    return tls.hasCertificate();
+  }
+
   /** Opens a client for the members of a cluster. */
   EtcdClient open(String members) {
     Optional<EtcdClient.Login> login = user.isEmpty()
         ? Optional.empty()
-        : Optional.of(new EtcdClient.Login(Passwords.name(user), Passwords.of(user)));
+        : Optional.of(new EtcdClient.Login(
+            Passwords.name(user), Passwords.of(user, Passwords.Source.ETCD_USER)));
     return new EtcdClient(new EtcdChannel(Endpoint.parseList(members), tls.transport()), login);
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.datamove.Migration;
+import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.etcd.EtcdClient;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -91,7 +92,7 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--without-auth",
       description =
-          "Copy no roles, and open this cluster even if etcd requires authentication and this cluster does not.")
+          "Copy no roles, and copy the keys even if etcd requires a login or a certificate and this cluster does not.")
   private boolean withoutAuth;
 
   @Mixin
@@ -107,9 +108,17 @@ public final class MigrateCommand implements Callable<Integer> {
       String name = forgotten;
       return cluster.withClient(client -> forget(client, name));
     }
-    return finish || from == null
-        ? cluster.withClient(finish ? this::finish : this::migrate)
-        : cluster.withNewNamespace(this::migrate);
+    if (finish || from == null) {
+      return cluster.withClient(finish ? this::finish : this::migrate);
+    }
+    if (etcdOptions.hasCertificate()
+        && !withoutAuth
+        && !cluster.withOperator(client -> AnonymousProbe.isRefused(client, cluster.transport()))) {
+      throw new BackupException(
+          "etcd is reached with a certificate, but this cluster admits clients without a certificate or a login: start its servers with --cert-file, --key-file and --trusted-ca-file, or enable authentication"
+              + AuthTarget.OR_WITHOUT_AUTH);
+    }
+    return cluster.withNewNamespace(this::migrate);
   }
 
   private static List<String> gateways(QuorateClient client) {

@@ -66,7 +66,8 @@ public final class MirrorCommand implements Callable<Integer> {
       names = "--to-user",
       paramLabel = "NAME[:PASSWORD]",
       defaultValue = "",
-      description = "User in the target cluster, if authentication is enabled there.")
+      description =
+          "User in the target cluster, if authentication is enabled there. Without a password, QUORATE_TO_PASSWORD is used, else the command prompts for it.")
   private String toUser = "";
 
   @Option(

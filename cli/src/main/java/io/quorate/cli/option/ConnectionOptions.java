@@ -117,7 +117,7 @@ public final class ConnectionOptions {
   /** Returns {@code NAME:PASSWORD}, or an empty text without a user. Prompts at most once. */
   public synchronized String login() {
     if (!user.isEmpty()) {
-      user = Passwords.name(user) + ":" + Passwords.of(user);
+      user = Passwords.name(user) + ":" + Passwords.of(user, Passwords.Source.USER);
     }
     return user;
   }
@@ -141,6 +141,7 @@ public final class ConnectionOptions {
     return QuorateClient.open(config(pd, user), namespace);
   }
 
+  /** @param user without a password only for another cluster, since {@link #login} adds it */
   private ClientConfig config(String pd, String user) {
     TransportConfig transport = transport();
     if (transport.tls().isEmpty() && pd.contains("https://")) {
@@ -151,6 +152,7 @@ public final class ConnectionOptions {
         .withTransport(transport);
     return user.isEmpty()
         ? anonymous
-        : anonymous.withCredentials(Credentials.user(Passwords.name(user), Passwords.of(user)));
+        : anonymous.withCredentials(
+            Credentials.user(Passwords.name(user), Passwords.of(user, Passwords.Source.TO_USER)));
   }
 }

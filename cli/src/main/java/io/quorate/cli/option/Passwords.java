@@ -10,7 +10,21 @@ import java.io.UncheckedIOException;
  * Reads a password from the command line, the environment or the terminal. Runs on the main thread.
  */
 public final class Passwords {
-  private static final String VARIABLE = "QUORATE_PASSWORD";
+  /** The options that name a user. Each has its own variable: they log in to different clusters. */
+  public enum Source {
+    USER("--user", "QUORATE_PASSWORD"),
+    TO_USER("--to-user", "QUORATE_TO_PASSWORD"),
+    ETCD_USER("--etcd-user", "QUORATE_ETCD_PASSWORD");
+
+    private final String option;
+    private final String variable;
+
+    Source(String option, String variable) {
+      this.option = option;
+      this.variable = variable;
+    }
+  }
+
   private static final int INPUT_BYTES_MAX = 64 << 10;
 
   private Passwords() {}
@@ -22,16 +36,19 @@ public final class Passwords {
   }
 
   /**
-   * Returns the password in {@code NAME[:PASSWORD]}, or from the environment, or prompts for it.
+   * Returns the password in {@code NAME[:PASSWORD]}, or from the variable of its option, or prompts
+   * for it.
    */
-  public static String of(String user) {
-    String given = System.getenv(VARIABLE);
+  public static String of(String user, Source source) {
+    String given = System.getenv(source.variable);
     if (user.indexOf(':') >= 0) {
       return user.substring(user.indexOf(':') + 1);
     } else if (given != null) {
       return given;
     }
-    return typed("Password of " + user + ": ", "use --user NAME:PASSWORD, or set " + VARIABLE);
+    return typed(
+        "Password of " + source.option + " " + user + ": ",
+        "set " + source.variable + ", or use " + source.option + " NAME:PASSWORD");
   }
 
   /**

@@ -28,6 +28,10 @@ public final class EtcdTlsOptions {
       description = "The certificate's private key (PEM, no password). Default: none.")
   private String key = "";
 
+  public boolean hasCertificate() {
+    return !cert.isEmpty();
+  }
+
   public TransportConfig transport() {
     return ClientTlsOptions.transport(cacert, cert, key);
   }

@@ -2,9 +2,12 @@ package io.quorate.cli.server;
 
 import io.quorate.cli.text.Quantities;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.migration.EtcdChannel;
 import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import io.quorate.model.RequestLimits;
@@ -69,6 +72,9 @@ final class GatewayRunCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     server.tls().apply();
+    if (forwardTo != null && etcdTls.hasCertificate()) {
+      requireClosedPort(forwardTo);
+    }
     ProcessMemory.withoutDatabase(MemoryBudget.ofGateway(
         memory > 0 ? memory : Role.GATEWAY.defaultBytes(ProcessMemory.machineBytes())));
     TransportConfig plain = TransportConfig.defaults().withKeepAlive(server.keepAlive());
@@ -98,5 +104,19 @@ final class GatewayRunCommand implements Callable<Integer> {
                     GatewayNode::health),
             gateway ->
                 "gateway serves clients on " + gateway.node().address() + gateway.metricsText());
+  }
+
+  /** The gateway's certificate admits all its clients to etcd. */
+  private void requireClosedPort(String members) {
+    if (server.tls().clients().filter(ListenerTls::demanding).isPresent()) {
+      return;
+    }
+    try (EtcdClient source = new EtcdClient(
+        new EtcdChannel(Endpoint.parseList(members), etcdTls.transport()), Optional.empty())) {
+      if (!source.isAuthEnabled()) {
+        throw new IllegalArgumentException(
+            "etcd requires no login, so --etcd-cert would open it to every client of this gateway: require certificates here too, with --cert-file, --key-file and --trusted-ca-file. If etcd needs no certificate, remove --etcd-cert and --etcd-key");
+      }
+    }
   }
 }

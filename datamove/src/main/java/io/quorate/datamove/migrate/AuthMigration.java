@@ -6,7 +6,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.transfer.CopyRun;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,7 +27,12 @@ final class AuthMigration {
     this.progress = progress;
   }
 
-  /** Returns what the operator must do before the cut-over; empty if nothing. */
+  /**
+   * Returns what the operator must do before the cut-over; empty if nothing.
+   *
+   * @throws BackupException if only the source requires a login: clients can read the copied keys
+   *     before the cut-over
+   */
   Optional<String> todo() {
     return todo(source.auth());
   }
@@ -37,20 +41,15 @@ final class AuthMigration {
     if (!auth.enabled()) {
       return Optional.empty();
     }
-    List<String> steps = new ArrayList<>();
-    List<String> missing = target.missingUsers(auth);
-    if (!missing.isEmpty()) {
-      steps.add("add these users with 'quorate user add', since etcd does not disclose passwords: "
-          + String.join(", ", missing));
-    }
     if (!target.isEnabled()) {
-      steps.add(
-          "run 'quorate user grant-role root root' and 'quorate auth enable', and start this command as root");
+      throw AuthTarget.openTarget();
     }
-    return steps.isEmpty()
+    List<String> missing = target.missingUsers(auth);
+    return missing.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "etcd requires authentication. Before the cut-over, " + String.join("; ", steps));
+            "etcd requires authentication. Before the cut-over, add these users with 'quorate user add', since etcd does not disclose passwords: "
+                + String.join(", ", missing));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.quorate.client.lease.ListedLease;
 import io.quorate.client.placement.AuthView;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
@@ -37,7 +38,13 @@ public final class Access {
   private static final Duration PLACEMENT_WAIT = Duration.ofSeconds(1);
 
   private final QuorateClient client;
+
+  /** Null in {@code default}. */
+  private final @Nullable Access cluster;
+
+  /** Whether the client asks PD regularly, so that it knows soon when users are added. */
   private final boolean polled;
+
   /**
    * Null if the gateway has no cluster key. It then cannot authenticate callers, and the stores
    * restrict its requests.
@@ -47,10 +54,11 @@ public final class Access {
   /**
    * Creates the checks of one namespace.
    *
-   * @param polled whether the client asks PD regularly, so that it knows soon when users are added
+   * @param cluster those of {@code default}; null in that namespace
    */
-  public Access(QuorateClient client, boolean keyed, boolean polled) {
-    this.polled = polled;
+  public Access(QuorateClient client, boolean keyed, @Nullable Access cluster) {
+    this.cluster = cluster;
+    this.polled = cluster == null;
     this.client = client;
     this.view = keyed ? new AuthView(client.placement(), System::nanoTime) : null;
   }
@@ -121,7 +129,14 @@ public final class Access {
    * authenticates callers.
    */
   CompletableFuture<Boolean> areKept(StreamRights rights) {
-    return withPermissions(Objects.requireNonNull(view)).thenApply(rights::areKeptBy);
+    CompletableFuture<Boolean> kept =
+        withPermissions(Objects.requireNonNull(view)).thenApply(rights::areKeptBy);
+    // The port of a namespace admits such a caller only while `default` has no authentication.
+    return cluster == null || rights.caller().namespace() != NamespaceKeys.DEFAULT
+        ? kept
+        : kept.thenCombine(
+            cluster.refusal(users -> users.refusal(rights.caller())),
+            (own, refusal) -> own && refusal.isEmpty());
   }
 
   /** Same, for the response to a request. */

@@ -103,8 +103,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   }
 
   private CompletableFuture<Void> known(Principal principal) {
-    boolean anonymous = principal.kind() == Principal.Kind.ANONYMOUS;
-    CompletableFuture<Optional<AuthError>> refusal = anonymous
+    // PD checks a call without a name only if the namespace itself has authentication.
+    CompletableFuture<Optional<AuthError>> refusal = principal.equals(Principal.ANONYMOUS)
         ? CompletableFuture.completedFuture(Optional.empty())
         : access.refusal(
             (PermissionChecker permissionChecker) -> permissionChecker.refusal(principal));

@@ -34,7 +34,7 @@ import java.util.function.IntFunction;
  */
 final class MeasuredTenant implements AutoCloseable {
   private static final String NAME = "tenant";
-  private static final String PASSWORD = "secret";
+  static final String PASSWORD = "secret";
   private static final int PARALLEL = 24;
 
   final MeasuredServer server;
@@ -72,7 +72,11 @@ final class MeasuredTenant implements AutoCloseable {
   }
 
   String login(String user) {
-    ManagedChannel channel = builder(server.tenantPort()).build();
+    return login(server.tenantPort(), user);
+  }
+
+  private static String login(int port, String user) {
+    ManagedChannel channel = builder(port).build();
     try {
       return AuthGrpc.newBlockingStub(channel)
           .authenticate(AuthenticateRequest.newBuilder()
@@ -123,7 +127,12 @@ final class MeasuredTenant implements AutoCloseable {
 
   /** Opens a connection to {@code default}. */
   Channel connectAsNeighbour() {
-    return connect(builder(server.port()), "");
+    return connectAsRoot(server.port());
+  }
+
+  /** Opens a connection of root of the namespace that has this port. */
+  Channel connectAsRoot(int port) {
+    return connect(builder(port), login(port, "root"));
   }
 
   /** Opens a connection whose calls take one byte of a response each. */

@@ -9,8 +9,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.StreamObserver;
@@ -24,6 +22,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
+import io.quorate.proto.NamespaceRoot;
 import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.PrewriteRequest;
 import io.quorate.proto.RequestBatch;
@@ -501,16 +500,18 @@ final class StateLoads {
       tenant
           .operator
           .namespaces()
-          .create(name, NamespaceSettings.newBuilder().setPort(port).build())
+          .create(
+              name,
+              NamespaceSettings.newBuilder().setPort(port).build(),
+              NamespaceRoot.newBuilder().setPassword(MeasuredTenant.PASSWORD).build())
           .join();
       tenant.own(() -> tenant.operator.namespaces().drop(name).join());
-      ManagedChannel channel =
-          ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-      tenant.own(channel::shutdownNow);
-      await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-        channel.resetConnectBackoff();
-        return MeasuredTenant.call(channel, "KV/Put", "key: 'k'").join() != null;
-      });
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> MeasuredTenant.call(tenant.connectAsRoot(port), "KV/Put", "key: 'k'")
+                  .join()
+              != null);
     }
     check.at("namespaces");
   }

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.TextFormat;
 import io.quorate.cli.proof.MeasuredServer.Use;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.memory.MemoryBudget.Role;
+import io.quorate.proto.AdministerRequest;
 import io.quorate.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -67,7 +71,18 @@ class StateMemoryIT {
     server.start(Role.STORE.leastBytes());
 
     operator = QuorateClient.open(ClientConfig.of("127.0.0.1:" + server.port())
-        .withTimeouts(TIMEOUT, Duration.ofSeconds(20)));
+        .withTimeouts(TIMEOUT, Duration.ofSeconds(20))
+        .withCredentials(Credentials.user("root", MeasuredTenant.PASSWORD)));
+    for (String call : List.of(
+        "user_add {name: 'root' password: '" + MeasuredTenant.PASSWORD + "'}",
+        "grant_role {user: 'root' role: 'root'}",
+        "enable {}")) {
+      operator
+          .placement()
+          .auth()
+          .administer(TextFormat.parse(call, AdministerRequest.class))
+          .join();
+    }
   }
 
   @AfterAll

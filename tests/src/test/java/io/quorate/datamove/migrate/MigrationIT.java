@@ -43,6 +43,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.InboundCopies;
+import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;
@@ -539,18 +540,27 @@ class MigrationIT {
           response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() > 0
               ? lease.toBuilder().setTTL(0).build()
               : response;
-      channel.overloaded.set(3);
-      assertThatThrownBy(loop(target.client(), client, true)::run)
-          .hasMessageContainingAll("app, certified, root", "auth enable", "--without-auth");
-      assertThat(target.client().get(MigrationKeys.OPEN).join()).isEmpty();
+      assertThatThrownBy(loop(target.client(), client, false)::run)
+          .hasMessageContainingAll("enable authentication", "--without-auth");
+      assertThat(target.client().range(KeyRange.ALL).join().kvs()).isEmpty();
 
-      channel.responses = UnaryOperator.identity();
-      source.deleteMany();
-      source.writeExpiring();
       target.data.addUsers().enableAuth();
       // The system's client cannot administer users.
       try (QuorateClient root = QuorateClient.open(ClientConfig.of(target.processes.pdAddresses())
           .withCredentials(Credentials.user("root", AwkwardData.ROOT_PASSWORD)))) {
+        AdministerRequest.Builder call = AdministerRequest.newBuilder();
+        call.getUserDeleteBuilder().setName("certified");
+        root.placement().auth().administer(call.build()).join();
+        channel.overloaded.set(3);
+        assertThatThrownBy(loop(root, client, true)::run)
+            .hasMessageContainingAll("passwords: certified", "--without-auth");
+        assertThat(target.client().get(MigrationKeys.OPEN).join()).isEmpty();
+
+        channel.responses = UnaryOperator.identity();
+        source.deleteMany();
+        source.writeExpiring();
+        call.getUserAddBuilder().setName("certified").getOptionsBuilder().setNoPassword(true);
+        root.placement().auth().administer(call.build()).join();
         await().atMost(TIMEOUT).until(() -> !source.has(AwkwardData.EXPIRING_KEY));
         loop(root, client, true).run();
       }

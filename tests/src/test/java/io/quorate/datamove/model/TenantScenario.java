@@ -14,8 +14,8 @@ import io.quorate.datamove.storage.FileStorage;
 import io.quorate.embedded.FreePorts;
 import io.quorate.model.Bytes;
 import io.quorate.proto.NamespaceSettings;
-import io.quorate.proto.etcd.ClusterGrpc;
-import io.quorate.proto.etcd.MemberListRequest;
+import io.quorate.proto.etcd.AuthGrpc;
+import io.quorate.proto.etcd.AuthStatusRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,10 +106,9 @@ final class TenantScenario {
         .ignoreException(StatusRuntimeException.class)
         .until(() -> {
           channel.resetConnectBackoff();
-          return ClusterGrpc.newBlockingStub(channel)
-                  .memberList(MemberListRequest.getDefaultInstance())
-                  .getMembersCount()
-              > 0;
+          return AuthGrpc.newBlockingStub(channel)
+              .authStatus(AuthStatusRequest.getDefaultInstance())
+              .hasHeader();
         });
     return channel;
   }

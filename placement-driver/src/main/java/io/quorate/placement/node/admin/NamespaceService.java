@@ -18,6 +18,7 @@ import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.security.NamespaceAuthRule;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.proto.ChangeNamespaceRequest;
@@ -202,7 +203,8 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
           request.toBuilder().clearEnvelope().setIdentity(identity).build(),
           hasRegion(next) ? next + 1 : next,
           revision);
-      Optional<PlacementError> clash = portOfCluster(request, image);
+      Optional<PlacementError> clash =
+          portOfCluster(request, image).or(() -> refusalOfRoot(request, image));
       if (image.featureLevel() < NamespaceChanges.featureLevel(request)) {
         // Another member might not read the record. A cluster that has just started raises its
         // level within seconds.
@@ -224,6 +226,13 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
       }
     });
     return outcome;
+  }
+
+  private static Optional<PlacementError> refusalOfRoot(
+      ChangeNamespaceRequest request, ClusterImage image) {
+    return request.hasRoot()
+        ? NamespaceAuthRule.refusalToEnable(image).map(AdminService::invalid)
+        : Optional.empty();
   }
 
   /** A client of such a port would reach {@code default}. */

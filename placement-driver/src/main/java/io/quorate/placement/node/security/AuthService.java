@@ -318,9 +318,11 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       AuthImage before,
       AdministerRequest change,
       StreamObserver<AdministerResponse> out) {
-    Optional<String> tooLarge = budget.refusal(group.image(), namespace, change);
-    if (tooLarge.isPresent()) {
-      respond(out, refused(tooLarge.get()));
+    ClusterImage cluster = group.image();
+    Optional<String> refusal = NamespaceAuthRule.refusal(cluster, namespace, change)
+        .or(() -> budget.refusal(cluster, namespace, change));
+    if (refusal.isPresent()) {
+      respond(out, refused(refusal.get()));
       return;
     }
     Consumer<PlacementError> refuse = error -> respond(

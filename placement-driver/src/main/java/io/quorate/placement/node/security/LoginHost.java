@@ -84,7 +84,7 @@ final class LoginHost {
           .map(info -> check(login, info, cluster, Selection.userOf(name)))
           .orElseGet(() -> refused(AuthError.AUTH_FAILED.text()));
     }
-    if (!users.enabled() || key == null) {
+    if (!(users.enabled() || cluster.auth().enabled()) || key == null) {
       return refused(AuthError.NOT_ENABLED.text());
     }
     return table
