@@ -75,7 +75,7 @@ public final class BlockingWatch implements AutoCloseable {
   /** Same as {@link #take}, but returns an empty value if there is no update within the timeout. */
   public Optional<WatchUpdate> poll(Duration timeout) {
     try {
-      next.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      next.get(Timeouts.limited(timeout).toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

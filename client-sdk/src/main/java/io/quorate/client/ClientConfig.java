@@ -34,7 +34,9 @@ import java.util.function.Predicate;
  * @param retry policy after a failed attempt
  * @param transport I/O threads and TLS
  * @param callbackThreads number of threads that complete futures, if no executor is given
- * @param callbackExecutor completes futures; absent: a pool owned by the client
+ * @param callbackExecutor completes futures; absent: a pool owned by the client. Spare threads of
+ *     the client run the callbacks that it rejects, would run on the calling thread, or delays by a
+ *     tenth of the request timeout
  * @param metrics registry for the client's metrics; absent: none are recorded
  * @param watch limits of watches
  * @param retriesWrites whether to retry puts, deletes and single-region transactions whose outcome
@@ -76,6 +78,8 @@ public record ClientConfig(
         || attemptTimeout.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException("timeouts must be above zero");
     }
+    requestTimeout = Timeouts.limited(requestTimeout);
+    attemptTimeout = Timeouts.limited(attemptTimeout);
     if (scanParallelism < 1 || pageKeys < 1 || callbackThreads < 1 || maxRequestBytes < 1) {
       throw new IllegalArgumentException("limits must be 1 or more");
     }

@@ -15,7 +15,7 @@ public final class RequestOptions {
       new RequestOptions(Optional.empty(), Optional.empty(), Priority.NORMAL);
 
   /** For a thread that waits for the result: an I/O thread wakes it directly. */
-  static final RequestOptions INLINE = DEFAULT.withExecutor(Runnable::run);
+  static final RequestOptions INLINE = DEFAULT.withExecutor((WaitingCaller) Runnable::run);
 
   private final Optional<Duration> timeout;
   private final Optional<Executor> executor;
@@ -41,8 +41,8 @@ public final class RequestOptions {
   }
 
   /**
-   * Sets the executor that completes the future, and that runs the function of a transaction. With
-   * {@code Runnable::run} that is an I/O thread, which must never block.
+   * Sets the executor that completes the future, and that runs the function of a transaction. The
+   * client's callback threads run the tasks that it rejects or would run on the calling thread.
    */
   public RequestOptions withExecutor(Executor callbacks) {
     return new RequestOptions(timeout, Optional.of(callbacks), priority);

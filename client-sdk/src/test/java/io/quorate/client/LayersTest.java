@@ -17,6 +17,7 @@ import io.quorate.client.txn.ParallelReads;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.client.txn.TransactionWriter;
 import io.quorate.client.watch.WatchLimits;
 import io.quorate.client.wire.Messages;
 import java.util.Set;
@@ -42,6 +43,7 @@ class LayersTest {
       Transaction.class,
       TransactionId.class,
       TransactionLimits.class,
+      TransactionWriter.class,
       WatchLimits.class);
 
   /**

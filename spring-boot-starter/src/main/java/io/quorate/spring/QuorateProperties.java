@@ -27,6 +27,14 @@ public record QuorateProperties(
     @DefaultValue("1500ms") Duration attemptTimeout,
     @DefaultValue Tls tls,
     @DefaultValue Lock lock) {
+  /** Omits the password, since applications log their properties. */
+  @Override
+  public String toString() {
+    return "QuorateProperties[placement=" + placement + ", user=" + user + ", requestTimeout="
+        + requestTimeout + ", attemptTimeout=" + attemptTimeout + ", tls=" + tls + ", lock=" + lock
+        + "]";
+  }
+
   /**
    * TLS of the connections.
    *

@@ -324,8 +324,8 @@ class LeaseIT {
     assertThat(session.proven()).isPositive();
     assertThat(alive("session")).isEqualTo(KEYS);
 
-    others.forEach(Session::close);
-    session.close();
+    others.forEach(Session::orphan);
+    session.orphan();
     assertThat(session.lost().get(60, TimeUnit.SECONDS)).isEqualTo(LeaseLoss.CLOSED);
     Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> alive("session") == 0);
     // Wait for the expiry of each lease. A keep-alive request would extend it.

@@ -426,7 +426,7 @@ class RecipesIT {
             done.computeIfAbsent(item.value().toUtf8(), key -> new AtomicInteger())
                 .incrementAndGet();
           }
-          session.close();
+          session.orphan();
         }
       }));
     }

@@ -155,7 +155,7 @@ public final class LeaseLoadCommand implements Callable<Integer> {
     TimeUnit.SECONDS.sleep(Math.min(10, seconds));
     System.out.println(line("foreground before", puts));
     long startedAt = System.nanoTime();
-    sessions.forEach(Session::close);
+    sessions.forEach(Session::orphan);
     TimeUnit.SECONDS.sleep(ttl * 2 / 3);
     // From now on the first leases may expire.
     Histogram unused = puts.interval();

@@ -8,6 +8,7 @@ import io.quorate.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,14 @@ public final class CallResults {
       discard.accept(value);
     });
     return cancelling(future, mapped);
+  }
+
+  /**
+   * Returns one caller's copy of a future that others share. It completes in a task of its own, so
+   * its dependents delay neither the other copies nor the thread that completes the original.
+   */
+  public static <T> CompletableFuture<T> isolated(CompletableFuture<T> shared, Executor callbacks) {
+    return shared.isDone() ? shared.copy() : Futures.publish(shared, callbacks, Futures::cause);
   }
 
   /** Returns a dependent future, whose early end by its caller cancels its source. */

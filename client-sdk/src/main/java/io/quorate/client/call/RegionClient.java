@@ -7,6 +7,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.SortOrder;
+import io.quorate.client.Timeouts;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.retry.Decision;
@@ -127,7 +128,8 @@ public final class RegionClient implements CallOwner {
   }
 
   public long deadlineNanos(Optional<Duration> timeout) {
-    return System.nanoTime() + timeout.orElse(config.requestTimeout()).toNanos();
+    return System.nanoTime()
+        + timeout.map(Timeouts::limited).orElse(config.requestTimeout()).toNanos();
   }
 
   /**
@@ -316,7 +318,9 @@ public final class RegionClient implements CallOwner {
     if (!call.repeatable() || call.isSlowScan()) {
       return call.deadlineNanos();
     }
-    long timeout = config.attemptTimeout().toNanos() << Math.min(call.failures(), 10);
+    // Ten doublings of a longer timeout could overflow.
+    long first = Math.min(config.attemptTimeout().toNanos(), TimeUnit.DAYS.toNanos(1));
+    long timeout = first << Math.min(call.failures(), 10);
     long attempt = System.nanoTime() + timeout;
     return attempt - call.deadlineNanos() < 0 ? attempt : call.deadlineNanos();
   }

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.Timeouts;
 import io.quorate.client.placement.BarrierKeeper;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.PlacementException;
@@ -135,7 +136,7 @@ public final class ChangeFeed implements ChangeSource {
     if (closed) {
       throw new ClientClosedException("the change feed was closed");
     }
-    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    long deadlineNanos = System.nanoTime() + Timeouts.limited(timeout).toNanos();
     if (unconfirmed.isEmpty()) {
       unconfirmed = position.copyFrom().isPresent()
           ? copy(position.copyFrom().get(), deadlineNanos)

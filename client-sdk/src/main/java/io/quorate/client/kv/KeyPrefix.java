@@ -1,6 +1,7 @@
 package io.quorate.client.kv;
 
 import io.quorate.client.AppendResult;
+import io.quorate.client.Compare;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.NumberResult;
@@ -38,11 +39,13 @@ public record KeyPrefix(Bytes prefix) {
     return new KeyRange(prefix.concat(range.start()), end);
   }
 
+  Compare add(Compare compare) {
+    return compare.onEvery(add(compare.range()));
+  }
+
   private Txn add(Txn txn) {
     return new Txn(
-        txn.compares().stream()
-            .map(compare -> compare.onEvery(add(compare.range())))
-            .toList(),
+        txn.compares().stream().map(this::add).toList(),
         txn.success().stream().map(this::addInTxn).toList(),
         txn.failure().stream().map(this::addInTxn).toList());
   }
@@ -114,11 +117,7 @@ public record KeyPrefix(Bytes prefix) {
   public <R> R remove(Operation<R> operation, R result) {
     Object own = switch (operation.kind()) {
       case GET -> ((Optional<KeyValue>) result).map(this::remove);
-      case GET_ALL -> {
-        Map<Bytes, KeyValue> found = new LinkedHashMap<>();
-        ((Map<Bytes, KeyValue>) result).forEach((key, kv) -> found.put(remove(key), remove(kv)));
-        yield Collections.unmodifiableMap(found);
-      }
+      case GET_ALL -> remove((Map<Bytes, KeyValue>) result);
       case RANGE, PAGE, PUT, APPEND, DELETE, TXN -> removeInResult((OpResult) result);
       case TIME_TO_LIVE, REVISION, PUT_ALL, UPDATE, TIMED_UPDATE, TRANSACT -> result;
     };
@@ -131,6 +130,12 @@ public record KeyPrefix(Bytes prefix) {
 
   KeyValue remove(KeyValue kv) {
     return kv.withKey(remove(kv.key()));
+  }
+
+  Map<Bytes, KeyValue> remove(Map<Bytes, KeyValue> kvs) {
+    Map<Bytes, KeyValue> found = new LinkedHashMap<>();
+    kvs.forEach((key, kv) -> found.put(remove(key), remove(kv)));
+    return Collections.unmodifiableMap(found);
   }
 
   private List<KeyValue> remove(List<KeyValue> kvs) {

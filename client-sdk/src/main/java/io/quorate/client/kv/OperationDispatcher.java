@@ -16,9 +16,12 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.RequestOptions;
+import io.quorate.client.Timeouts;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.WaitingCaller;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.ComposedOperation;
@@ -33,6 +36,7 @@ import io.quorate.client.placement.OracleClient;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.ParallelReads;
 import io.quorate.client.txn.RegionTxnCalls;
+import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
@@ -49,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -61,6 +66,9 @@ public final class OperationDispatcher {
 
   /** One log entry with more keys would hold up its region for too long. */
   private static final int MAX_KEYS_AT_ONCE = 4096;
+
+  /** Lets a read that ends at the deadline report its own cause to the transaction's function. */
+  private static final long READ_GRACE_NANOS = Duration.ofMillis(100).toNanos();
 
   private final RegionClient regions;
   private final RegionTxnCalls txnCalls;
@@ -139,7 +147,7 @@ public final class OperationDispatcher {
     }
 
     private Duration timeout(Optional<Duration> own) {
-      return own.orElse(request.timeout().orElse(config.requestTimeout()));
+      return own.or(request::timeout).map(Timeouts::limited).orElse(config.requestTimeout());
     }
 
     private long deadline(Optional<Duration> own) {
@@ -337,11 +345,31 @@ public final class OperationDispatcher {
     }
 
     private <T> CompletableFuture<Committed<T>> transact(Operation.Transact<T> function) {
+      Executor executor = request.executor().map(callbacks::preferring).orElse(callbacks);
+      long deadlineNanos = deadline();
+      if (executor instanceof WaitingCaller) {
+        return transactions.transact(function.body(), executor, deadlineNanos);
+      }
       return transactions.transact(
-          transaction ->
-              regions.cancellableDelays().untilClosed(function.body().apply(transaction)),
-          request.executor().map(callbacks::preferring).orElse(callbacks),
-          deadline());
+          live -> untilDeadline(
+              CompletableFuture.<Transaction>completedFuture(
+                      new PublishedTransaction(live, executor))
+                  .thenComposeAsync(function.body(), executor),
+              deadlineNanos),
+          Runnable::run,
+          deadlineNanos);
+    }
+
+    /** Abandons the function of a transaction that outlasts the deadline or the client. */
+    private <T> CompletableFuture<T> untilDeadline(
+        CompletableFuture<T> function, long deadlineNanos) {
+      CompletableFuture<Void> timer =
+          regions.cancellableDelays().pause(deadlineNanos + READ_GRACE_NANOS - System.nanoTime());
+      Futures.onComplete(function, (value, failure) -> timer.complete(null));
+      return timer.thenCompose(over -> function.isDone()
+          ? function
+          : CompletableFuture.failedFuture(new UnavailableException(
+              "not committed: the function of the transaction did not end before the deadline")));
     }
   }
 

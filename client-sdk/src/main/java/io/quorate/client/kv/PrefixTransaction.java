@@ -1,5 +1,6 @@
 package io.quorate.client.kv;
 
+import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
@@ -7,6 +8,8 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.txn.Transaction;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +23,11 @@ record PrefixTransaction(Transaction whole, KeyPrefix keys) implements Transacti
   @Override
   public CompletableFuture<Optional<KeyValue>> get(Bytes key) {
     return whole.get(keys.add(key)).thenApply(found -> found.map(keys::remove));
+  }
+
+  @Override
+  public CompletableFuture<Map<Bytes, KeyValue>> getAll(Collection<Bytes> wanted) {
+    return whole.getAll(wanted.stream().map(keys::add).toList()).thenApply(keys::remove);
   }
 
   @Override
@@ -45,5 +53,10 @@ record PrefixTransaction(Transaction whole, KeyPrefix keys) implements Transacti
   @Override
   public CompletableFuture<Long> delete(KeyRange range) {
     return whole.delete(keys.add(range));
+  }
+
+  @Override
+  public void require(Compare condition) {
+    whole.require(keys.add(condition));
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client.kv;
 
+import io.quorate.client.Timeouts;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.model.StoreDescriptor;
@@ -25,7 +26,7 @@ public final class RemovalWait {
   public RemovalWait(PlacementClient placement, long revision, Duration timeout) {
     this.placement = placement;
     this.revision = revision;
-    this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+    this.deadlineNanos = System.nanoTime() + Timeouts.limited(timeout).toNanos();
   }
 
   public CompletableFuture<Void> run() {

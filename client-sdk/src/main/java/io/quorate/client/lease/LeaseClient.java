@@ -143,6 +143,13 @@ public final class LeaseClient {
     return publish(revoke(grant, System.nanoTime() + calls.timeout().toNanos()));
   }
 
+  /** Same, but gives up when the lease would expire anyway. Completes on an I/O thread. */
+  CompletableFuture<Void> revokeWithinTtl(Lease lease) {
+    long timeoutNanos =
+        Math.min(calls.timeout().toNanos(), TimeUnit.SECONDS.toNanos(lease.ttlSeconds()));
+    return revoke(Grant.of(lease), System.nanoTime() + timeoutNanos);
+  }
+
   private CompletableFuture<Void> revoke(Grant grant, long deadline) {
     return sendRevoke(grant, deadline)
         .exceptionallyCompose(failure -> Futures.cause(failure) instanceof OutcomeUnknownException

@@ -19,15 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * Sends the keep-alives of a client's leases, with one message per region. The future of each lease
- * completes with the reason when its keep-alives end. Owned by the client's {@link LeaseClient}.
- * Thread-safe.
+ * completes with the reason when its keep-alives end, possibly on an I/O thread. Owned by the
+ * client's {@link LeaseClient}. Thread-safe.
  */
 final class LeaseKeeper {
   private static final long TICK_MILLIS = 50;
@@ -99,13 +98,7 @@ final class LeaseKeeper {
 
   private void notifyListeners(Grant grant, LeaseLoss why) {
     CompletableFuture<LeaseLoss> lost = reported.remove(grant);
-    if (lost == null) {
-      return;
-    }
-    try {
-      calls.callbacks().execute(() -> lost.complete(why));
-    } catch (RejectedExecutionException e) {
-      // The executor is closed with the client, so this thread completes the future.
+    if (lost != null) {
       lost.complete(why);
     }
   }

@@ -1,10 +1,13 @@
 package io.quorate.client.lease;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.CallResults;
 import io.quorate.concurrent.Futures;
+import io.quorate.proto.RefusalCode;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -41,7 +44,6 @@ public final class Session implements AutoCloseable {
         try {
           listener.accept(why);
         } catch (RuntimeException | Error e) {
-          // The other callbacks must still report the loss.
           LOG.warn(
               "lease={} callback for the loss of the session failed", Long.toHexString(id()), e);
         }
@@ -58,8 +60,9 @@ public final class Session implements AutoCloseable {
     this.client = client;
     this.lease = lease;
     this.lost = lost;
-    Futures.ignore(
-        lost.thenAccept(why -> registrations.forEach(each -> each.notifyListeners(why))));
+    // Each listener is a task of its own, so that a blocked one cannot hide the loss from others.
+    Futures.ignore(lost.thenAccept(why -> registrations.forEach(
+        each -> client.calls().callbacks().execute(() -> each.notifyListeners(why)))));
   }
 
   public Lease lease() {
@@ -76,7 +79,7 @@ public final class Session implements AutoCloseable {
    * closed. It never fails.
    */
   public CompletableFuture<LeaseLoss> lost() {
-    return lost.copy();
+    return CallResults.isolated(lost, client.calls().callbacks());
   }
 
   public boolean isLost() {
@@ -102,19 +105,43 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Stops the keep-alives and revokes the lease. Its keys are deleted when the future completes.
+   * Stops the keep-alives and revokes the lease, without blocking. Its keys are deleted when the
+   * future completes.
    */
   public CompletableFuture<Void> end() {
     closed.set(true);
-    client.keeper().stop(Grant.of(lease), LeaseLoss.CLOSED);
+    orphan();
     return client.revoke(Grant.of(lease));
   }
 
-  /** Stops the keep-alives. The keys are deleted when the lease expires. */
+  /**
+   * Stops the keep-alives and leaves the lease, for example to another process. Its keys are
+   * deleted when it expires.
+   */
+  public void orphan() {
+    client.keeper().stop(Grant.of(lease), LeaseLoss.CLOSED);
+  }
+
+  /**
+   * Stops the keep-alives and revokes the lease, which releases its locks and deletes its keys.
+   * Blocks until that is done, at most for the request timeout or the time to live. A failure is
+   * logged, and the lease then expires.
+   */
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true)) {
-      client.keeper().stop(Grant.of(lease), LeaseLoss.CLOSED);
+    if (!closed.compareAndSet(false, true)) {
+      return;
+    }
+    orphan();
+    try {
+      client.revokeWithinTtl(lease).join();
+    } catch (CompletionException failure) {
+      if (LeaseClient.code(failure) != RefusalCode.LEASE_NOT_FOUND) {
+        LOG.warn(
+            "lease={} revocation failed, and the lease will expire: {}",
+            Long.toHexString(id()),
+            Futures.cause(failure).getMessage());
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.BaseClient;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
@@ -114,14 +115,17 @@ public final class CachedPrefix implements AutoCloseable {
       Limits limits,
       Listener listener) {
     CachedPrefix cache = new CachedPrefix(client, range, filter, limits, listener);
-    Futures.onComplete(cache.ready, (opened, failure) -> {
+    // A dependent may wait for the copy, which the thread that completes the load must update.
+    CompletableFuture<CachedPrefix> published =
+        Futures.publish(cache.ready, BaseClient.callbacks(client), Futures::cause);
+    Futures.onComplete(published, (opened, failure) -> {
       if (!cache.equals(opened)) {
         // After a cancellation or a timeout, no caller can close the cache.
         cache.close();
       }
     });
     cache.follower.load();
-    return cache.ready;
+    return published;
   }
 
   /** Returns the version of a key at {@link #revision}. Fails like {@link #view}. */

@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.Timeouts;
 import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.Optional;
@@ -56,7 +57,7 @@ final class CancellingFuture<T> extends CompletableFuture<T> {
    */
   Optional<T> await(Duration timeout) throws InterruptedException {
     try {
-      return Optional.of(get(timeout.toNanos(), TimeUnit.NANOSECONDS));
+      return Optional.of(get(Timeouts.limited(timeout).toNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException late) {
       return Optional.empty();
     } catch (ExecutionException failed) {

@@ -32,9 +32,10 @@ public final class FairReadWriteLock {
     Bytes prefix = name.concat(Bytes.utf8("/"));
     this.readers = prefix.concat(Bytes.utf8("r/"));
     this.writers = prefix.concat(Bytes.utf8("w/"));
-    this.afterWriters = FairWaitQueue.Rule.alone(Waiters.under(writers));
-    this.afterAll =
-        FairWaitQueue.Rule.alone(new Waiters(KeyRange.prefix(prefix), List.of(readers, writers)));
+    this.afterWriters = FairWaitQueue.Rule.alone(
+        new Waiters(KeyRange.prefix(writers), List.of(writers), /* readWrite= */ true));
+    this.afterAll = FairWaitQueue.Rule.alone(
+        new Waiters(KeyRange.prefix(prefix), List.of(readers, writers), /* readWrite= */ true));
   }
 
   /** Waits for the shared lock, see {@link FairLock#acquire(Session)}. */

@@ -88,8 +88,8 @@ final class FairWaitQueue {
   private CancellingFuture<Held> begin(
       Session session, Bytes prefix, Bytes value, Rule rule, boolean waits) {
     CancellingFuture<Held> result = new CancellingFuture<>();
-    Bytes id = WaiterIds.take(session);
-    Bytes key = prefix.concat(id);
+    long number = WaiterIds.take(session);
+    Bytes key = rule.ahead().key(prefix, session.id(), number);
     AtomicInteger attempts = new AtomicInteger();
     CompletableFuture<Long> place = IdempotentRetry.retryWhileTemporary(
         client,
@@ -101,7 +101,7 @@ final class FairWaitQueue {
     Runnable onDeleted = () -> {
       // A failed attempt may still put the key. The reset allows only one reuse.
       if (attempts.compareAndSet(1, 0)) {
-        WaiterIds.giveBack(session, id);
+        WaiterIds.giveBack(session, number);
       }
     };
     Session.Reliance registration =

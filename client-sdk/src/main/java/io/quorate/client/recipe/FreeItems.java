@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class FreeItems {
+  private final QueueKeys queue;
   private final int capacity;
   private final TreeSet<Bytes> keys = new TreeSet<>();
 
@@ -26,8 +27,9 @@ final class FreeItems {
 
   private boolean reading;
 
-  FreeItems(Bytes prefix, int capacity) {
-    this.unread = prefix;
+  FreeItems(QueueKeys queue, int capacity) {
+    this.queue = queue;
+    this.unread = queue.range().start();
     this.capacity = capacity;
   }
 
@@ -61,9 +63,9 @@ final class FreeItems {
       forgetFrom(page.kvs().get(page.kvs().size() - 1).key().next());
     }
     Set<Bytes> found = page.kvs().stream().map(KeyValue::key).collect(Collectors.toSet());
-    for (Bytes key : found) {
-      if (!ItemClaim.isClaim(key) && !found.contains(ItemClaim.keyOf(key))) {
-        add(key);
+    for (KeyValue kv : page.kvs()) {
+      if (queue.isItem(kv) && !found.contains(ItemClaim.keyOf(kv.key()))) {
+        add(kv.key());
       }
     }
   }
@@ -72,14 +74,14 @@ final class FreeItems {
     Set<Bytes> deleted = new HashSet<>();
     for (WatchEvent event : events) {
       boolean put = event.type() == WatchEvent.Type.PUT;
-      if (ItemClaim.isClaim(event.key())) {
+      if (queue.isClaim(event.key())) {
         Bytes item = ItemClaim.itemOf(event.key());
         if (put) {
           keys.remove(item);
         } else if (!deleted.contains(item)) {
           add(item);
         }
-      } else if (put) {
+      } else if (put && queue.isItem(event.kv())) {
         deleted.remove(event.key());
         add(event.key());
       } else {

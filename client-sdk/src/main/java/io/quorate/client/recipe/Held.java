@@ -9,6 +9,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.lease.Session;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
@@ -49,9 +50,6 @@ public final class Held implements AutoCloseable {
 
   /** Completes at the loss. No callback of the user depends on it. */
   private final CompletableFuture<Loss> lost = new CompletableFuture<>();
-
-  /** Completes after {@link #lost}, and never in a step for which a callback could wait. */
-  private final CompletableFuture<Loss> reported = new CompletableFuture<>();
 
   private final Runnable onDeleted;
   private final WatchRetry retry;
@@ -152,7 +150,7 @@ public final class Held implements AutoCloseable {
 
   /** Returns a future that completes when the ownership is released or lost. It never fails. */
   public CompletableFuture<Loss> lost() {
-    return (lost.isDone() ? lost : reported).copy();
+    return CallResults.isolated(lost, BaseClient.callbacks(client));
   }
 
   /** Returns whether this client still owns the key, as far as it knows. */
@@ -162,16 +160,11 @@ public final class Held implements AutoCloseable {
 
   /** Releases the ownership. Others can acquire it when the future completes. */
   public CompletableFuture<Void> release() {
-    boolean first = end(Loss.RELEASED);
-    CompletableFuture<Void> deleted = afterWrites(() -> IdempotentRetry.retryWhileTemporary(
+    lose(Loss.RELEASED);
+    return afterWrites(() -> IdempotentRetry.retryWhileTemporary(
                 client, () -> whileOwned(client, TxnOp.delete(key)), () -> true)
             .thenAccept(done -> onKeyGone(/* deleted= */ done.succeeded())))
         .thenRun(onDeleted);
-    if (first) {
-      // The deletion has started, so a callback may wait for it.
-      reported.complete(Loss.RELEASED);
-    }
-    return deleted;
   }
 
   /** Changes the value. Fails with {@link LostException} and writes nothing after a loss. */
@@ -217,9 +210,7 @@ public final class Held implements AutoCloseable {
     if (registration != null) {
       registration.end(deleted);
     }
-    if (end(Loss.KEY_GONE)) {
-      BaseClient.callbacks(client).execute(() -> reported.complete(Loss.KEY_GONE));
-    }
+    lose(Loss.KEY_GONE);
   }
 
   /**
@@ -242,19 +233,11 @@ public final class Held implements AutoCloseable {
   }
 
   void lose(Loss why) {
-    if (end(why)) {
-      reported.complete(why);
-    }
-  }
-
-  /** Returns whether this is the first loss. The caller then reports it. */
-  private boolean end(Loss why) {
     boolean first = lost.complete(why);
     Watch open = watch;
     if (first && open != null) {
       open.close();
     }
-    return first;
   }
 
   /** Ends the ownership unless this version of the key is its own. */

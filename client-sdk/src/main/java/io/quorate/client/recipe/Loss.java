@@ -10,7 +10,7 @@ public enum Loss {
   LEASE_GONE,
   /** No keep-alive was acknowledged during the time to live. The lease may have expired. */
   UNPROVEN,
-  /** This client closed the session. The keys are deleted when the lease expires. */
+  /** The session or its client was closed. */
   SESSION_CLOSED,
   /** Another client deleted the key, or put it under another lease. */
   KEY_GONE;

@@ -41,7 +41,7 @@ final class QueueDispatcher implements RangeFollower.State {
   /** The running dispatchers. Applications may create a queue or a view for each call. */
   private static final Map<Id, QueueDispatcher> RUNNING = new ConcurrentHashMap<>();
 
-  private record Id(QuorateClient client, Bytes viewPrefix, Bytes prefix) {}
+  private record Id(QuorateClient client, Bytes viewPrefix, QueueKeys queue) {}
 
   /**
    * One wait for an item.
@@ -80,13 +80,13 @@ final class QueueDispatcher implements RangeFollower.State {
   private QueueDispatcher(Id id, KvClient client) {
     this.id = id;
     this.client = client;
-    this.items = new FreeItems(id.prefix(), KNOWN_ITEMS_MAX);
-    this.follower = new RangeFollower(client, KeyRange.prefix(id.prefix()), this);
+    this.items = new FreeItems(id.queue(), KNOWN_ITEMS_MAX);
+    this.follower = new RangeFollower(client, id.queue().range(), this);
   }
 
   /** Adds a worker to the dispatcher of a queue, and starts that if necessary. */
-  static void submit(Bytes prefix, Worker worker) {
-    Id id = new Id(worker.client().base(), worker.client().prefix(), prefix);
+  static void submit(QueueKeys queue, Worker worker) {
+    Id id = new Id(worker.client().base(), worker.client().prefix(), queue);
     boolean accepted = false;
     while (!accepted) {
       accepted = RUNNING
@@ -211,7 +211,7 @@ final class QueueDispatcher implements RangeFollower.State {
   }
 
   private CompletableFuture<Long> readPage(FreeItems target, Bytes from) {
-    return client.range(KeyRange.of(from, id.prefix().prefixEnd()), PAGE).thenApply(page -> {
+    return client.range(KeyRange.of(from, id.queue().range().end()), PAGE).thenApply(page -> {
       synchronized (this) {
         target.addPage(page);
       }
@@ -221,7 +221,7 @@ final class QueueDispatcher implements RangeFollower.State {
 
   @Override
   public CompletableFuture<Long> load() {
-    FreeItems fresh = new FreeItems(id.prefix(), KNOWN_ITEMS_MAX);
+    FreeItems fresh = new FreeItems(id.queue(), KNOWN_ITEMS_MAX);
     Bytes from = fresh.beginPage();
     synchronized (this) {
       items = fresh;
@@ -247,7 +247,8 @@ final class QueueDispatcher implements RangeFollower.State {
       failed = List.copyOf(waiting.values());
       waiting.clear();
     }
-    failed.forEach(worker -> worker.result().completeExceptionally(cause));
+    failed.forEach(worker ->
+        BaseClient.callbacks(client).execute(() -> worker.result().completeExceptionally(cause)));
   }
 
   /** Ends the watch after a whole period without a worker. */

@@ -1,8 +1,10 @@
 package io.quorate.client.recipe;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.BaseClient;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KvClient;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
@@ -100,7 +102,7 @@ final class RangeFollower {
       reached = awaited.computeIfAbsent(wanted, at -> new CompletableFuture<>());
     }
     requestProgress();
-    return reached.copy();
+    return CallResults.isolated(reached, BaseClient.callbacks(client));
   }
 
   private void requestProgress() {

@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  *
  * <p>The count of a subject is the key {@code name/subject}, whose time to live is the window. A
- * count without one receives it with its first denied call.
+ * count without one receives it with its first denied call. The key has {@code %2F} for a slash of
+ * the subject and {@code %25} for a percent sign, so limiters with nested names share no count.
  */
 public final class RateLimiter {
   private final KvClient client;
@@ -45,7 +46,7 @@ public final class RateLimiter {
    * call may have been counted.
    */
   public CompletableFuture<Boolean> tryAcquire(Bytes subject) {
-    Bytes key = prefix.concat(subject);
+    Bytes key = prefix.concat(KeyNames.escaped(subject));
     return Futures.publish(
         client
             .add(key, 1, window)
@@ -74,6 +75,7 @@ public final class RateLimiter {
   /** Returns the time until the subject's window ends; zero if it has none. */
   public CompletableFuture<Duration> resetsIn(Bytes subject) {
     return CallResults.map(
-        client.timeToLive(prefix.concat(subject)), left -> left.orElse(Duration.ZERO));
+        client.timeToLive(prefix.concat(KeyNames.escaped(subject))),
+        left -> left.orElse(Duration.ZERO));
   }
 }

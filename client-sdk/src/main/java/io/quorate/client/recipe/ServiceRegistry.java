@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * Registry of service instances. An instance is listed as long as its session lives. The keys are
- * {@code name/service/instance}. Thread-safe.
+ * {@code name/service/instance}, with {@code %2F} for a slash of the instance and {@code %25} for a
+ * percent sign. The keys of recipes with longer names are no instances. Thread-safe.
  */
 public final class ServiceRegistry {
   private static final Bytes SLASH = Bytes.utf8("/");
@@ -54,7 +55,7 @@ public final class ServiceRegistry {
     if (instance.isEmpty()) {
       throw new IllegalArgumentException("an instance has a name");
     }
-    Bytes key = service(service).concat(Bytes.utf8(instance));
+    Bytes key = service(service).concat(KeyNames.escaped(Bytes.utf8(instance)));
     CompletableFuture<Held> result = new CompletableFuture<>();
     Futures.onComplete(take(session, key, value), (held, failure) -> {
       if (failure != null) {
@@ -101,7 +102,12 @@ public final class ServiceRegistry {
 
   /** Returns the instances of a service as a copy that is kept up to date. */
   public CompletableFuture<CachedPrefix> instances(String service, CachedPrefix.Listener listener) {
+    Bytes start = service(service);
     return CachedPrefix.open(
-        client, KeyRange.prefix(service(service)), CachedPrefix.Limits.DEFAULT, listener);
+        client,
+        KeyRange.prefix(start),
+        kv -> KeyNames.hasEscaped(start, kv.key()),
+        CachedPrefix.Limits.DEFAULT,
+        listener);
   }
 }

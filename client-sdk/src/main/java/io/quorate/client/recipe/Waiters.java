@@ -10,9 +10,9 @@ import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,27 +21,44 @@ import java.util.stream.Stream;
  *
  * @param range contains all waiters
  * @param prefixes prefixes that the id of a waiter follows directly
+ * @param readWrite whether they wait for a read-write lock
  */
-record Waiters(KeyRange range, List<Bytes> prefixes) {
-  /**
-   * The lease and a random number, see {@link WaiterIds}; or only the lease, as in etcd's locks.
-   */
-  private static final Pattern ID = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}|-?[0-9a-f]{1,16}");
+/*
+ * The id of a waiter has its lease and a number, or only the lease, as in etcd's locks. The read-write lock "a" has the
+ * same prefixes as the locks "a/r" and "a/w". So the waiters of these two kinds mark their ids, by inverting a bit of the
+ * lease. A waiter without a mark counts for both kinds.
+ */
+record Waiters(KeyRange range, List<Bytes> prefixes, boolean readWrite) {
+  private static final long READ_WRITE_MARK = 1;
+  private static final long OTHER_MARK = 2;
+  private static final int LEASE_DIGITS = 16;
 
+  /** Returns the waiters of a lock, a semaphore or an election. */
   static Waiters under(Bytes prefix) {
-    return new Waiters(KeyRange.prefix(prefix), List.of(prefix));
+    return new Waiters(KeyRange.prefix(prefix), List.of(prefix), /* readWrite= */ false);
+  }
+
+  /** Returns the key of a waiter, see {@link WaiterIds}. */
+  Bytes key(Bytes prefix, long lease, long number) {
+    String text = prefix.toUtf8();
+    long otherMark = text.endsWith("/r/") || text.endsWith("/w/") ? OTHER_MARK : 0;
+    return prefix.concat(KeyNames.id(lease ^ (readWrite ? READ_WRITE_MARK : otherMark), number));
   }
 
   boolean contains(KeyValue kv) {
     Bytes key = kv.key();
     return kv.lease() != 0
         && prefixes.stream()
-            .anyMatch(prefix -> KeyRange.prefix(prefix).contains(key)
-                && isId(key.slice(prefix.length(), key.length()).toUtf8(), kv.lease()));
+            .anyMatch(prefix -> key.startsWith(prefix)
+                && isId(key.slice(prefix.length(), key.length()), kv.lease()));
   }
 
-  private static boolean isId(String id, long lease) {
-    return ID.matcher(id).matches() && (id.indexOf('-') > 0 || id.equals(Long.toString(lease, 16)));
+  private boolean isId(Bytes id, long lease) {
+    if (!KeyNames.isId(id)) {
+      return id.toUtf8().equals(Long.toString(lease, 16));
+    }
+    long mark = HexFormat.fromHexDigitsToLong(id.toUtf8(), 0, LEASE_DIGITS) ^ lease;
+    return mark != (readWrite ? OTHER_MARK : READ_WRITE_MARK);
   }
 
   /** Reads the last waiters that were created before a revision, the latest first. */

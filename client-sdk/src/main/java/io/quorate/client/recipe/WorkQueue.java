@@ -12,9 +12,7 @@ import io.quorate.client.TxnResult;
 import io.quorate.client.lease.Session;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,12 +29,12 @@ import java.util.function.Function;
  *
  * <p>The key of an item is {@code name/} and the revision of the keyspace when it was put. So an
  * item that is put after another was acknowledged comes later in the queue. The key of its claim
- * has the suffix {@code /c}. The workers of one client share one watch of the queue, which ends
- * within a minute after the last {@code take}.
+ * has the suffix {@code /c}. Other keys under the name are left alone. The workers of one client
+ * share one watch of the queue, which ends within a minute after the last {@code take}.
  */
 public final class WorkQueue {
   private final KvClient client;
-  private final Bytes prefix;
+  private final QueueKeys keys;
 
   /** Same as {@link #WorkQueue(KvClient, Bytes)}. */
   public WorkQueue(QuorateClient client, Bytes name) {
@@ -45,7 +43,7 @@ public final class WorkQueue {
 
   public WorkQueue(KvClient client, Bytes name) {
     this.client = client;
-    this.prefix = name.concat(Bytes.utf8("/"));
+    this.keys = new QueueKeys(name.concat(Bytes.utf8("/")));
   }
 
   /**
@@ -55,11 +53,7 @@ public final class WorkQueue {
   public CompletableFuture<Bytes> put(Bytes value) {
     return IdempotentRetry.retryWhileTemporary(client, client::snapshot, () -> true)
         .thenCompose(now -> {
-          Bytes key = prefix.concat(Bytes.utf8(String.format(
-              Locale.ROOT,
-              "%016x-%016x",
-              now.revision(),
-              ThreadLocalRandom.current().nextLong())));
+          Bytes key = keys.item(now.revision(), ThreadLocalRandom.current().nextLong());
           return client
               .txn()
               .when(Compare.absent(key))
@@ -101,9 +95,9 @@ public final class WorkQueue {
   <T> CancellingFuture<T> taking(Session session, Function<Item, T> wrap, Consumer<T> giveBack) {
     CancellingFuture<T> taken = new CancellingFuture<>();
     Session.Reliance registration = session.relied(
-        why -> taken.completeExceptionally(IdempotentRetry.lost(client, why, prefix)));
+        why -> taken.completeExceptionally(IdempotentRetry.lost(client, why, keys.prefix())));
     Futures.onComplete(taken, (item, failure) -> registration.close());
-    QueueDispatcher.submit(prefix, new QueueDispatcher.Worker(client, session, taken, claimed -> {
+    QueueDispatcher.submit(keys, new QueueDispatcher.Worker(client, session, taken, claimed -> {
       Bytes claim = ItemClaim.keyOf(claimed.item().key());
       T item = wrap.apply(
           new Item(claimed.item(), Held.claimed(client, session, claim, claimed.revision())));
@@ -116,19 +110,15 @@ public final class WorkQueue {
 
   /** Returns the number of items, including claimed ones. Reads all keys of the queue. */
   public CompletableFuture<Long> size() {
-    return count(
-        client.pages(
-            KeyRange.prefix(prefix), RangeOptions.DEFAULT.withKeysOnly().withoutCount()),
-        0);
+    return count(client.pages(keys.range(), RangeOptions.DEFAULT.withKeysOnly().withoutCount()), 0);
   }
 
-  private static CompletableFuture<Long> count(PageReader pages, long before) {
+  private CompletableFuture<Long> count(PageReader pages, long before) {
     return pages.next().thenCompose(page -> {
       if (page.isEmpty()) {
         return CompletableFuture.completedFuture(before);
       }
-      long items =
-          page.get().kvs().stream().filter(kv -> !ItemClaim.isClaim(kv.key())).count();
+      long items = page.get().kvs().stream().filter(keys::isItem).count();
       return count(pages, before + items);
     });
   }

@@ -31,6 +31,7 @@ public final class Deliveries {
     }
     List<Runnable> batch = collected;
     collected = new ArrayList<>(batch.size());
-    executor.execute(batch.size() == 1 ? batch.get(0) : () -> batch.forEach(Runnable::run));
+    // Each is a task of its own, since one may wait for a later one.
+    batch.forEach(executor::execute);
   }
 }

@@ -206,7 +206,7 @@ public final class StoreConnection implements AutoCloseable {
   }
 
   private void rejectArrivals() {
-    Deliveries own = new Deliveries(Runnable::run);
+    Deliveries own = new Deliveries(executor);
     arrivals.drain(
         call -> call.failed(new Failure.Closed(/* sent= */ false, "the client was closed"), own));
     own.flush();

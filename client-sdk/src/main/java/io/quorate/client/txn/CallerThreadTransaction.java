@@ -1,9 +1,11 @@
 package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
+import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
+import io.quorate.client.WaitingCaller;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -56,7 +58,8 @@ public final class CallerThreadTransaction<T> {
               CompletableFuture<Committed<T>>>
           start) {
     CallerThreadTransaction<T> transaction = new CallerThreadTransaction<>(body, waiting);
-    return transaction.await(start.apply(transaction::attempt, transaction::submit));
+    return transaction.await(
+        start.apply(transaction::attempt, (WaitingCaller) transaction::submit));
   }
 
   private CompletableFuture<T> attempt(Transaction transaction) {
@@ -138,6 +141,18 @@ public final class CallerThreadTransaction<T> {
     @Override
     public Map<Bytes, KeyValue> getAll(Collection<Bytes> keys) {
       return waiting.on(transaction.getAll(keys), false);
+    }
+
+    @Override
+    public long count(KeyRange range) {
+      return waiting
+          .on(transaction.range(range, RangeOptions.DEFAULT.withCountOnly()), false)
+          .count();
+    }
+
+    @Override
+    public void require(Compare condition) {
+      transaction.require(condition);
     }
 
     @Override

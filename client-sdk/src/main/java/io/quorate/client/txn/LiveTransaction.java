@@ -1,12 +1,14 @@
 package io.quorate.client.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.RevisionFilter;
+import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.model.Bytes;
@@ -55,6 +57,10 @@ final class LiveTransaction implements Transaction {
   private final Set<KeyRange> seen = new LinkedHashSet<>();
 
   private final StartState state = new StartState();
+
+  /** Fails if a required condition does not hold at the start revision. */
+  @GuardedBy("this")
+  private CompletableFuture<Void> conditions = CompletableFuture.allOf();
 
   @GuardedBy("this")
   private boolean over;
@@ -339,6 +345,29 @@ final class LiveTransaction implements Transaction {
     });
   }
 
+  /** The keys join the read set, so the condition still holds at the commit. */
+  @Override
+  public synchronized void require(Compare condition) {
+    checkOpen();
+    Txn txn = new Txn(List.of(condition), List.of(), List.of());
+    Optional<RefusedException> invalid = TxnRules.check(txn, txn.compares().size());
+    if (invalid.isPresent()) {
+      throw invalid.get();
+    }
+    if (!condition.range().isEmpty()) {
+      readSet.add(condition.range());
+    }
+    boolean values = condition.target() == Compare.Target.VALUE;
+    conditions = CompletableFuture.allOf(
+        conditions, reads.whole(condition.range(), values).thenAccept(kvs -> {
+          StartState stored = new StartState();
+          stored.add(kvs, values);
+          if (!txn.compares().stream().allMatch(stored::meets)) {
+            throw new ConditionFailedException(condition);
+          }
+        }));
+  }
+
   private static @Nullable RefusedException missing(Bytes key) {
     return TxnRules.checkPut(new TxnOp.Put(key, Bytes.EMPTY, PutOptions.DEFAULT))
         .orElse(null);
@@ -367,8 +396,10 @@ final class LiveTransaction implements Transaction {
   CompletableFuture<Work> finish() {
     boolean blind = reads.requests().hasKeyOperations();
     List<Bytes> needed = new ArrayList<>();
+    CompletableFuture<Void> required;
     synchronized (this) {
       checkOpen();
+      required = conditions;
       over = true;
       readSet.addAll(unfinished);
       ReadSet known = new ReadSet(seen);
@@ -382,7 +413,9 @@ final class LiveTransaction implements Transaction {
       });
       needed.forEach(key -> readSet.add(KeyRange.single(key)));
     }
-    return ParallelReads.of(needed, this::read).thenApply(done -> work(blind));
+    return required
+        .thenCompose(met -> ParallelReads.of(needed, this::read))
+        .thenApply(done -> work(blind));
   }
 
   private synchronized Work work(boolean blind) {

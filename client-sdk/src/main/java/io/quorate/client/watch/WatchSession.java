@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.Timeouts;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.retry.Failure;
 import io.quorate.concurrent.Futures;
@@ -131,7 +133,7 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
 
   @Override
   public CompletableFuture<Long> started() {
-    return started.copy();
+    return CallResults.isolated(started, client.callbacks());
   }
 
   @Override
@@ -161,7 +163,7 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
 
   @Override
   public CompletableFuture<Void> done() {
-    return done.copy();
+    return CallResults.isolated(done, client.callbacks());
   }
 
   @Override
@@ -193,7 +195,7 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
         options.immediate(),
         batcher.revisionBytes());
     merge = created;
-    client.callbacks().execute(() -> started.complete(first));
+    started.complete(first);
     for (WatchMerge.Part part : List.copyOf(created.parts())) {
       add(part).route();
     }
@@ -375,7 +377,7 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
       regionWatch.tick(nowNanos, limits.silence().toNanos());
     }
     progress.tick();
-    long pause = options.progressEvery().toNanos();
+    long pause = Timeouts.limited(options.progressEvery()).toNanos();
     if (pause > 0 && nowNanos - lastUpdateNanos > pause) {
       progressWanted = true;
     }
@@ -405,16 +407,14 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
    */
   void reportEnd(@Nullable Throwable cause) {
     delivery.end(cause);
-    client.callbacks().execute(() -> {
-      if (cause == null) {
-        started.completeExceptionally(
-            Futures.wrapped(new ClientClosedException("the watch was closed")));
-        done.complete(null);
-      } else {
-        started.completeExceptionally(cause);
-        done.completeExceptionally(cause);
-      }
-    });
+    if (cause == null) {
+      started.completeExceptionally(
+          Futures.wrapped(new ClientClosedException("the watch was closed")));
+      done.complete(null);
+    } else {
+      started.completeExceptionally(cause);
+      done.completeExceptionally(cause);
+    }
   }
 
   /** Ends the watch after an error that the retry policy does not retry. */

@@ -25,10 +25,11 @@ class FreeItemsTest {
 
   private static final class Run {
     private static final int PAGE = 3;
+    private static final QueueKeys QUEUE = new QueueKeys(Bytes.utf8("q/"));
 
     private final TreeSet<Bytes> stored = new TreeSet<>();
     private final List<WatchEvent> events = new ArrayList<>();
-    private final FreeItems items = new FreeItems(Bytes.utf8("q/"), 2);
+    private final FreeItems items = new FreeItems(QUEUE, 2);
     private final int seed;
     private @Nullable RangeResult page;
 
@@ -39,8 +40,8 @@ class FreeItemsTest {
     void play() {
       Random random = new Random(seed);
       for (int step = 0; step < 300; step++) {
-        Bytes item = Bytes.utf8("q/" + (10 + random.nextInt(12)));
-        switch (random.nextInt(9)) {
+        Bytes item = QUEUE.item(10 + random.nextInt(12), 0);
+        switch (random.nextInt(11)) {
           case 0, 1 -> put(item);
           case 2 -> claim(item);
           case 3 -> delete(ItemClaim.keyOf(item));
@@ -50,6 +51,13 @@ class FreeItemsTest {
           }
           case 5 -> deliver(random.nextInt(events.size() + 1));
           case 6 -> advancePage();
+          case 7 -> put(item.concat(Bytes.utf8("/" + KeyNames.id(1, 2).toUtf8())));
+          case 8 -> {
+            Bytes other = Bytes.utf8(random.nextBoolean() ? "q/1/c" : "q/1");
+            if (!put(other)) {
+              delete(other);
+            }
+          }
           default -> {
             Optional<Bytes> first = stored.stream().filter(this::isFree).findFirst();
             assertThat(take()).as("seed %d, step %d", seed, step).isEqualTo(first);
@@ -63,6 +71,8 @@ class FreeItemsTest {
       while (items.hasNext() || advancePage()) {
         Optional<Bytes> next =
             items.hasNext() ? Optional.of(items.take(1).get(0)) : Optional.empty();
+        next.ifPresent(
+            key -> assertThat(key.length()).isEqualTo(QUEUE.item(0, 0).length()));
         if (next.isPresent() && claim(next.get())) {
           return next;
         }
@@ -91,7 +101,7 @@ class FreeItemsTest {
     }
 
     private boolean isFree(Bytes key) {
-      return !ItemClaim.isClaim(key)
+      return key.length() == QUEUE.item(0, 0).length()
           && stored.contains(key)
           && !stored.contains(ItemClaim.keyOf(key));
     }
