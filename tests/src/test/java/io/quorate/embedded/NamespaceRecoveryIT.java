@@ -3,8 +3,11 @@ package io.quorate.embedded;
 import static io.quorate.embedded.NamespaceCluster.TIMEOUT;
 import static io.quorate.embedded.NamespaceCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.file.Directories;
 import io.quorate.model.Bytes;
@@ -26,10 +29,11 @@ class NamespaceRecoveryIT {
   }
 
   @Test
-  void aNamespaceKeepsItsKeysAndItsIdWhenThePlacementDataIsLost(@TempDir Path directory) {
+  void aNamespaceKeepsItsKeysAndStaysClosedWhenThePlacementDataIsLost(@TempDir Path directory) {
     AtomicReference<String> rebuild = new AtomicReference<>("");
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(1)
+        .clusterKey(ClusterKey.random())
         .dataDir(directory)
         .configurePds(config -> config.withRebuild(String.valueOf(rebuild.get())))
         .start()) {
@@ -46,13 +50,24 @@ class NamespaceRecoveryIT {
           return during
               .placement()
               .recovery()
-              .rebuild(RebuildRequest.newBuilder().setFinish(true).build())
+              .rebuild(RebuildRequest.newBuilder()
+                  .setFinish(true)
+                  .setRootPassword("new")
+                  .build())
               .join()
               .getFinished();
         }
       });
 
-      try (QuorateClient after = client(cluster)) {
+      try (QuorateClient anonymous = client(cluster)) {
+        assertThatThrownBy(() -> anonymous.blocking().get(KEY))
+            .hasMessageContaining("user name is empty");
+        assertThatThrownBy(() -> anonymous.namespace("recovered-1").blocking().get(KEY))
+            .isInstanceOf(RuntimeException.class);
+      }
+      try (QuorateClient after = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
+          .withTimeouts(TIMEOUT, Duration.ofSeconds(10))
+          .withCredentials(Credentials.user("root", "new")))) {
         after.namespaces().create("shop").join();
         assertThat(after.namespace("shop").blocking().count(KeyRange.ALL)).isZero();
         assertThat(after.blocking().count(KeyRange.ALL)).isZero();

@@ -4,6 +4,7 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.cli.option.Passwords;
 import io.quorate.model.Wire;
 import io.quorate.proto.RebuildRequest;
 import io.quorate.proto.RebuildResponse;
@@ -54,15 +55,22 @@ final class RecoverPdCommand implements Callable<Integer> {
   @Option(
       names = "--without-authentication",
       description =
-          "Accept that authentication is off after the rebuild. Required with --finish if the placement drivers have a cluster key.")
+          "Accept that authentication is off after the rebuild. If the placement drivers have a cluster key, --finish needs this option or --root-password-stdin.")
   private boolean withoutAuthentication;
+
+  @Option(
+      names = "--root-password-stdin",
+      description =
+          "Keep the cluster closed: its only user is root, with the first line of standard input as password.")
+  private boolean rootPassword;
 
   @Override
   public Integer call() {
     RebuildRequest.Builder request = RebuildRequest.newBuilder()
         .setFinish(finish)
         .setWithoutAuthentication(withoutAuthentication)
-        .setWithHoles(withHoles);
+        .setWithHoles(withHoles)
+        .setRootPassword(rootPassword ? Passwords.firstLine(System.in) : "");
     RebuildResponse found = cluster.withPlacement(pd -> {
       StoreArguments.findAll(pd, lost).forEach(store -> request.addLostStores(store.value()));
       return PlacementChange.await(pd.recovery().rebuild(request.build()));
@@ -71,7 +79,7 @@ final class RecoverPdCommand implements Callable<Integer> {
     return found.getFinished() ? ExitCode.OK : ExitCode.NO;
   }
 
-  private static void print(PrintWriter out, RebuildResponse found) {
+  private void print(PrintWriter out, RebuildResponse found) {
     out.println("cluster " + String.format(Locale.ROOT, "%016x", found.getClusterId()) + ": "
         + found.getStoresCount() + " stores, " + found.getRegions() + " regions");
     if (found.getMissingStoresCount() > 0) {
@@ -85,15 +93,13 @@ final class RecoverPdCommand implements Callable<Integer> {
         + "; new revisions start above " + found.getNextRevision());
     if (found.getFinished()) {
       out.println(
-          "done. Users and roles are lost: authentication is off until 'quorate auth enable'");
+          rootPassword
+              ? "done. Only root can log in: add the other users and roles again"
+              : "done. Authentication is off");
       return;
     }
-    if (found.getAuthenticationLost()) {
-      out.println(
-          "warning: users and roles are lost. After --finish authentication is off, and every client can read and write all keys");
-    }
     out.println("the rebuild is not complete: add --finish"
-        + (found.getAuthenticationLost() ? " --without-authentication" : "")
+        + (found.getAuthenticationLost() ? " --root-password-stdin" : "")
         + " when all stores and keys are present");
   }
 

@@ -87,7 +87,11 @@ public final class Passwords {
   public static String firstLine(InputStream in) {
     String line;
     try {
-      line = RawText.decode(in.readNBytes(INPUT_BYTES_MAX)).lines().findFirst().orElse("");
+      line = RawText.decode(in.readNBytes(INPUT_BYTES_MAX))
+          .lines()
+          .findFirst()
+          .orElse("")
+          .replaceFirst("^\ufeff", "");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -43,6 +43,14 @@ public interface CommitRequests {
     return CompletableFuture.allOf();
   }
 
+  /**
+   * Returns the revision of the users and roles in PD's last response; 0 if the stores do not check
+   * this transaction.
+   */
+  default long authRevision() {
+    return 0;
+  }
+
   /** Returns a unique transaction id of 16 bytes. */
   Bytes newId();
 

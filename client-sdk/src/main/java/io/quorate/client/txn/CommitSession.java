@@ -88,6 +88,9 @@ final class CommitSession {
   private @Nullable CompletableFuture<Void> prepared;
   private boolean dead;
 
+  /** Null once the commit has been sent: its repetition must find out its outcome. */
+  private @Nullable PermissionCheck permissions;
+
   /**
    * @param whileLocked runs once, when all parts are locked. The transaction commits after it, or
    *     is rolled back if it fails
@@ -102,6 +105,7 @@ final class CommitSession {
     this.requests = context.requests();
     this.head = head;
     this.deadlineNanos = deadlineNanos;
+    this.permissions = new PermissionCheck(requests);
     this.coordinator = new Coordinator(head.id(), MAX_REPEATS);
   }
 
@@ -210,9 +214,7 @@ final class CommitSession {
     if (step instanceof CommitStep.Prewrite prewrite) {
       request(prewrite.part(), () -> requests.prewrite(head, prewrite.part(), deadlineNanos));
     } else if (step instanceof CommitStep.CommitPrimary commit) {
-      request(
-          commit.part(),
-          () -> requests.commitPrimary(head, commit.part(), commit.revision(), deadlineNanos));
+      commitPrimary(commit.part(), commit.revision());
     } else if (step instanceof CommitStep.Commit commit) {
       request(
           commit.part(),
@@ -230,6 +232,24 @@ final class CommitSession {
     } else if (step instanceof CommitStep.Forget) {
       Futures.ignore(requests.forget(head.id(), settlingDeadline()));
     }
+  }
+
+  private void commitPrimary(Part primary, long revision) {
+    PermissionCheck check = permissions;
+    permissions = null;
+    List<Part> locked = coordinator.parts().stream()
+        .filter(part -> revision != 0 || part.number() != primary.number())
+        .toList();
+    request(
+        primary,
+        () -> (check == null
+                ? CompletableFuture.completedFuture(true)
+                : check.permits(head, locked, revision != 0, deadlineNanos))
+            .thenCompose(permitted -> permitted
+                ? requests.commitPrimary(head, primary, revision, deadlineNanos)
+                // The next attempt reports the missing permission.
+                : CompletableFuture.completedFuture(new CommitEvent.CommitRefused(
+                    primary.number(), "users or roles have changed"))));
   }
 
   private long settlingDeadline() {

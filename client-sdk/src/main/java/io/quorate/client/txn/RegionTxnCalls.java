@@ -97,6 +97,13 @@ public final class RegionTxnCalls implements CommitRequests {
   }
 
   @Override
+  public long authRevision() {
+    return sender.caller().authorization() == Authorization.NONE
+        ? oracle.newestKnown().authRevision()
+        : 0;
+  }
+
+  @Override
   public CompletableFuture<Void> confirmAuthorization() {
     return sender.caller().authorization().confirm(oracle.newestKnown().authRevision());
   }

@@ -111,7 +111,8 @@ final class ArchiveSink implements BufferedChangeSink {
       }
       // Without changes there is no file, and the first base backup may be on its way.
       Optional<Long> last = store.recover().or(() -> started);
-      Moment newest = requestSample().join().moment();
+      Sample now = requestSample().join();
+      Moment newest = now.moment();
       // In this order: the revision must be one of the timeline's history.
       checkHistory();
       checked = false;
@@ -123,6 +124,8 @@ final class ArchiveSink implements BufferedChangeSink {
         skip |= wasRefilled();
         users = new AuthArchiver(client, new AuthFiles(store.storage()), lock, unchanged);
       }
+      // Before any key: authentication may have been enabled while the archive was not running.
+      users.archive(newest, now.authRevision());
       long from = skip ? newest.revision() : last.orElse(newest.revision());
       if (last.isPresent() && last.get() < from) {
         progress.accept("the cluster no longer has the changes after revision " + last.get()

@@ -31,6 +31,9 @@ final class Destination implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration CATCH_UP_MAX = Duration.ofMinutes(1);
 
+  /** Time without a change after which a watch that reports no progress counts as current. */
+  private static final Duration QUIET = Duration.ofSeconds(1);
+
   private final TargetCluster cluster;
   private final OwnKeys keys;
   private final KeyRange range;
@@ -77,12 +80,13 @@ final class Destination implements AutoCloseable {
     long progressNanos = System.nanoTime();
     while (own.verified() < revision) {
       boolean reports = changes.requestProgress();
-      if (checkNext(reports ? POLL : POLL.multipliedBy(5))) {
+      if (checkNext(POLL)) {
         progressNanos = System.nanoTime();
-      } else if (!reports) {
+      } else if (System.nanoTime() - progressNanos > (reports ? CATCH_UP_MAX : QUIET).toNanos()) {
+        if (reports) {
+          throw new IOException("the watch of the target reports no progress");
+        }
         return false;
-      } else if (System.nanoTime() - progressNanos > CATCH_UP_MAX.toNanos()) {
-        throw new IOException("the watch of the target reports no progress");
       }
     }
     return true;

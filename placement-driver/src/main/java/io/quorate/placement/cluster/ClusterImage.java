@@ -1,6 +1,7 @@
 package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthImage;
+import io.quorate.auth.User;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -8,11 +9,14 @@ import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.history.History;
+import io.quorate.proto.AuthRules;
+import io.quorate.proto.AuthUser;
 import io.quorate.proto.ClusterCounters;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.ServerTable;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -221,10 +225,23 @@ public record ClusterImage(
       builder.founding = cluster.founding();
       // Above the auth revision of every copy that a store holds, so that the stores accept these
       // users and roles.
-      builder.auth = new AuthImage(
+      AuthImage none = new AuthImage(
           cluster.marks().auth(), /* enabled= */ false, new TreeMap<>(), new TreeMap<>(), 0);
+      // Only the end of a rebuild adds a user before this record: the root that keeps it closed.
+      builder.auth = auth.users().containsKey(User.ROOT)
+          ? AuthImage.of(AuthRules.newBuilder()
+              .setRevision(none.revision())
+              .setEnabled(true)
+              .addUsers(AuthUser.newBuilder()
+                  .setName(User.ROOT)
+                  .addRoles(User.ROOT)
+                  .setSince(none.revision())
+                  .setPasswordHash(
+                      Objects.requireNonNull(auth.users().get(User.ROOT)).passwordHash()))
+              .build())
+          : none;
       builder.namespaces =
-          Namespaces.recovered(cluster.namespaces(), cluster.marks().bound(), builder.auth);
+          Namespaces.recovered(cluster.namespaces(), cluster.marks().bound(), none);
       builder.epoch = cluster.epoch();
     });
   }

@@ -74,6 +74,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.rocksdb.WriteBatch;
@@ -151,18 +152,26 @@ final class PlacementNodeAssembly {
         config, group, members::members, addresses::restoreEpoch, history::silentArchives);
     ScheduleLoop scheduling =
         new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
+    PasswordHost passwords = new PasswordHost(config.memberId());
+    open.push(passwords);
     List<BindableService> services = List.of(
         host.transportService(),
         placementService(group, recovery, levels, health, disks, join),
         members,
         serverService(group, members, health, schedules, scheduling),
-        recoveryService(group, recovery, levels),
+        new RecoveryService(
+            group,
+            recovery,
+            levels,
+            config.registry().liveness().disconnectedAfter(),
+            hash(passwords)),
         new AdminService(group, schedules, recovery::explainElection),
         new LoadService(group, loads),
         new HistoryService(config, group, history, System::currentTimeMillis));
     FoundingGuard founding =
         new FoundingGuard(foundingDelay, System::nanoTime, this::refuseFounding);
-    String address = serve(group, services, watch(founding, identity.identity()), raftConfig);
+    String address =
+        serve(group, services, passwords, watch(founding, identity.identity()), raftConfig);
     addresses.listensAt(address);
     founding.onListening(() -> others.ping(address));
     NamespaceHost namespaces = namespaces(group);
@@ -443,14 +452,9 @@ final class PlacementNodeAssembly {
     return group;
   }
 
-  private RecoveryService recoveryService(
-      PlacementGroup group, RecoveryHost recovery, FeatureLevelHost levels) {
-    return new RecoveryService(
-        group,
-        recovery,
-        levels,
-        config.registry().liveness().disconnectedAfter(),
-        parts.key().isPresent());
+  /** Returns the hash of the operator's passwords; empty without a cluster key. */
+  private Optional<Function<String, CompletableFuture<String>>> hash(PasswordHost passwords) {
+    return parts.key().map(key -> password -> passwords.hash(NamespaceKeys.DEFAULT, password));
   }
 
   private ServerInterceptor watch(FoundingGuard founding, Identity identity) {
@@ -466,23 +470,19 @@ final class PlacementNodeAssembly {
   private String serve(
       PlacementGroup group,
       List<BindableService> services,
+      PasswordHost passwords,
       ServerInterceptor founding,
       RaftConfig raftConfig) {
     ExecutorService calls = Executors.newFixedThreadPool(
         CALL_THREADS, DaemonThreads.named("pd-" + config.memberId() + "-call"));
     open.push(calls::shutdownNow);
-    PasswordHost passwords = new PasswordHost(config.memberId());
-    open.push(passwords);
+
     List<ServerInterceptor> interceptors = interceptors(group, founding);
     List<ServerServiceDefinition> all = Stream.concat(
             services.stream(),
             Stream.of(
                 new AuthService(group, parts.key(), passwords, parts.tokenTtl()),
-                new NamespaceService(
-                    group,
-                    parts
-                        .key()
-                        .map(key -> password -> passwords.hash(NamespaceKeys.DEFAULT, password)))))
+                new NamespaceService(group, hash(passwords))))
         .map(service -> ServerInterceptors.interceptForward(service, interceptors))
         .toList();
     if (shared.isEmpty()) {

@@ -21,9 +21,9 @@ import java.util.Optional;
 
 /**
  * Decides whether a user may send a step of a transaction. A step needs the permissions for the
- * keys that it locks, and the secret of the transaction. A step that only releases locks needs no
- * permission for them, so that a user who has lost it can still finish. Pure. Created for one
- * request.
+ * keys that it locks, and the secret of the transaction. Its commit needs the permission for the
+ * primary key again. A step that only releases locks needs none, so that a user who has lost it can
+ * still release them. Pure. Created for one request.
  */
 final class TxnStepRules {
   private final UserRights rights;
@@ -72,6 +72,7 @@ final class TxnStepRules {
 
   Optional<String> commit(CommitRequest request) {
     return own(request.getTxnId())
+        .or(() -> write(request.getPrimary()))
         .or(() -> request.hasAppend() ? append(request.getAppend()) : Optional.empty());
   }
 

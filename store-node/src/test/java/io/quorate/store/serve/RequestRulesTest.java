@@ -159,6 +159,7 @@ class RequestRulesTest {
         "prewrite {txn_id: ID primary: 'a' reads {start: 'w' end: 'x'}} | read",
         "prewrite {txn_id: ID primary: 'a' append {prefix: 'r' from: 'a'}} | write",
         "commit {txn_id: ID primary: 'a' append {prefix: 'r'}} | write",
+        "commit {txn_id: ID primary: 'r'} | write",
         "rollback {txn_id: ID key: 'z'} | read or write",
         "check_txn {txn_id: ID primary: 'r'} | write",
         "check_txn {txn_id: ID met {start: 'a' end: 'c'}} | read or write",

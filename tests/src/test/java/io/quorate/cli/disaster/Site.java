@@ -11,6 +11,7 @@ import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.CopyContents;
 import io.quorate.datamove.backup.NamespaceCopies;
@@ -102,14 +103,7 @@ final class Site implements AutoCloseable {
   }
 
   private boolean requiresLogin() {
-    if (root.isEmpty()
-        && cluster
-            .client()
-            .placement()
-            .auth()
-            .export()
-            .handle((image, refused) -> refused != null)
-            .join()) {
+    if (root.isEmpty() && new AuthTarget(cluster.client()).isEnabled()) {
       closeClients();
       root = Optional.of(logIn("root"));
     }

@@ -197,10 +197,8 @@ class RecoveryIT {
     eventually()
         .until(
             () -> quorate("recover", "pd", "--finish").err(),
-            refusal -> refusal.contains(
-                "authentication is off, and every client that reaches the cluster can read and write all keys"));
-    assertThat(quorate("recover", "pd").out())
-        .contains("warning: users and roles are lost", "--finish --without-authentication");
+            refusal -> refusal.contains("give root a new password"));
+    assertThat(quorate("recover", "pd").out()).contains("--finish --root-password-stdin");
     eventually()
         .until(() ->
             quorate("recover", "pd", "--finish", "--without-authentication").isDone());

@@ -14,7 +14,6 @@ import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
-import io.quorate.placement.cluster.RestoreCluster;
 import io.quorate.placement.node.PlacementStateMachine;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.registry.NamespaceUsage;
@@ -158,16 +157,22 @@ public record PlacementGroup(
    */
   public void propose(
       PlacementRecord record, Consumer<PlacementError> refuse, Consumer<ProposalResult> done) {
-    Leadership leadership = log.leadership();
-    if (!leadership.leading()) {
-      refuse.accept(notLeader());
-      return;
-    }
-    if (rebuild.isCollecting() && !(record instanceof RestoreCluster)) {
+    if (log.leadership().leading() && rebuild.isCollecting()) {
       refuse.accept(
           PlacementErrors.of(
               PlacementError.Code.UNAVAILABLE,
               "the placement drivers are being rebuilt: complete the rebuild with 'quorate recover pd --finish'"));
+    } else {
+      proposeDuringRebuild(record, refuse, done);
+    }
+  }
+
+  /** Like {@link #propose}, also for the records that end a rebuild. */
+  public void proposeDuringRebuild(
+      PlacementRecord record, Consumer<PlacementError> refuse, Consumer<ProposalResult> done) {
+    Leadership leadership = log.leadership();
+    if (!leadership.leading()) {
+      refuse.accept(notLeader());
       return;
     }
     Futures.onComplete(

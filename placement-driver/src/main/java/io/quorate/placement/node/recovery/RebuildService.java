@@ -1,26 +1,34 @@
 package io.quorate.placement.node.recovery;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.User;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
+import io.quorate.placement.cluster.ChangeAuth;
 import io.quorate.placement.cluster.RestoreCluster;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.recovery.RebuildCounters;
 import io.quorate.placement.recovery.RebuildPlan;
 import io.quorate.placement.registry.ClusterInfo;
+import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RebuildRequest;
 import io.quorate.proto.RebuildResponse;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
+import io.quorate.proto.etcd.AuthUserAddRequest;
+import io.quorate.proto.etcd.AuthUserDeleteRequest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class RebuildService {
   private static final Logger LOG = LoggerFactory.getLogger(RebuildService.class);
   private static final String AUTHENTICATION_LOST =
-      "nothing was changed. Users and roles are lost with the placement data: after the rebuild authentication is off, and every client that reaches the cluster can read and write all keys. Keep clients away, and add --without-authentication";
+      "nothing was changed. Users and roles are lost with the placement data: give root a new password with --root-password-stdin. To let every client read and write all keys instead, add --without-authentication";
 
   /**
    * Store ids are consecutive, and the schedulers index arrays by them. A lost id further above the
@@ -42,17 +50,21 @@ final class RebuildService {
 
   private final PlacementGroup group;
   private final RecoveryHost recovery;
-  private final boolean keyed;
+  private final Optional<Function<String, CompletableFuture<String>>> hash;
 
   /**
    * For one member.
    *
-   * @param keyed whether it has the cluster's key: without one, authentication was never enabled
+   * @param hash hashes a password; empty without the cluster's key, so that authentication was
+   *     never enabled
    */
-  RebuildService(PlacementGroup group, RecoveryHost recovery, boolean keyed) {
+  RebuildService(
+      PlacementGroup group,
+      RecoveryHost recovery,
+      Optional<Function<String, CompletableFuture<String>>> hash) {
     this.group = group;
     this.recovery = recovery;
-    this.keyed = keyed;
+    this.hash = hash;
   }
 
   void respond(RebuildRequest request, StreamObserver<RebuildResponse> out) {
@@ -91,14 +103,12 @@ final class RebuildService {
       RebuildPlan plan,
       List<StoreId> silent,
       StreamObserver<RebuildResponse> out) {
-    RebuildResponse.Builder response = toWire(plan, silent).setAuthenticationLost(keyed);
+    RebuildResponse.Builder response = toWire(plan, silent).setAuthenticationLost(hash.isPresent());
     if (!request.getFinish()) {
       send(out, response.build());
       return;
     }
-    Optional<String> refusal = keyed && !request.getWithoutAuthentication()
-        ? Optional.of(AUTHENTICATION_LOST)
-        : refusal(request, plan, silent);
+    Optional<String> refusal = refusalOfAuth(request).or(() -> refusal(request, plan, silent));
     if (refusal.isPresent()) {
       refuse(out, invalid(refusal.get()));
       return;
@@ -116,10 +126,58 @@ final class RebuildService {
     RestoreCluster record = new RebuildCounters(stats, ranges)
         .addTo(plan.finish(lost(request)), !plan.holes().isEmpty(), new SecureRandom().nextLong());
     LOG.warn("rebuild completed by an administrator: request={}", record);
-    group.propose(
-        record,
-        error -> refuse(out, error),
-        proposalResult -> send(out, response.setFinished(true).build()));
+    Futures.onComplete(setRoot(request.getRootPassword()), (done, failure) -> {
+      if (failure != null) {
+        refuse(
+            out,
+            invalid(
+                "the password of root was not stored: " + Futures.cause(failure).getMessage()));
+      } else {
+        group.proposeDuringRebuild(
+            record,
+            error -> refuse(out, error),
+            proposalResult -> send(out, response.setFinished(true).build()));
+      }
+    });
+  }
+
+  private Optional<String> refusalOfAuth(RebuildRequest request) {
+    if (request.getRootPassword().isEmpty()) {
+      return hash.isPresent() && !request.getWithoutAuthentication()
+          ? Optional.of(AUTHENTICATION_LOST)
+          : Optional.empty();
+    }
+    return hash.isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "authentication needs --cluster-key FILE at every placement driver and store");
+  }
+
+  /**
+   * Replaces the root of an earlier attempt. The record that ends the rebuild enables
+   * authentication if root exists.
+   */
+  private CompletableFuture<Void> setRoot(String password) {
+    CompletableFuture<Void> removed = group.image().auth().users().isEmpty()
+        ? CompletableFuture.allOf()
+        : change(AdministerRequest.newBuilder()
+            .setUserDelete(AuthUserDeleteRequest.newBuilder().setName(User.ROOT)));
+    return password.isEmpty()
+        ? removed
+        : removed
+            .thenCompose(done -> hash.orElseThrow().apply(password))
+            .thenCompose(hashed -> change(AdministerRequest.newBuilder()
+                .setUserAdd(
+                    AuthUserAddRequest.newBuilder().setName(User.ROOT).setHashedPassword(hashed))));
+  }
+
+  private CompletableFuture<Void> change(AdministerRequest.Builder call) {
+    CompletableFuture<Void> applied = new CompletableFuture<>();
+    group.proposeDuringRebuild(
+        new ChangeAuth(call.setNonce(new SecureRandom().nextLong()).build()),
+        error -> applied.completeExceptionally(new IllegalStateException(error.getMessage())),
+        result -> applied.complete(null));
+    return applied;
   }
 
   private static Set<StoreId> lost(RebuildRequest request) {

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,19 +51,19 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
 
   /**
    * @param timeout a store that was heard more lately is alive and cannot be given up
-   * @param keyed whether this member has the cluster's key
+   * @param hash hashes a password; empty without the cluster's key
    */
   public RecoveryService(
       PlacementGroup group,
       RecoveryHost recovery,
       FeatureLevelHost levels,
       Duration timeout,
-      boolean keyed) {
+      Optional<Function<String, CompletableFuture<String>>> hash) {
     this.group = group;
     this.recovery = recovery;
     this.levels = levels;
     this.timeout = timeout;
-    this.rebuild = new RebuildService(group, recovery, keyed);
+    this.rebuild = new RebuildService(group, recovery, hash);
   }
 
   @Override

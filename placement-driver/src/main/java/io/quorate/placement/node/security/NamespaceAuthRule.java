@@ -25,19 +25,23 @@ public final class NamespaceAuthRule {
 
   /** Returns why a call of etcd's Auth service is refused in a namespace; empty if it is not. */
   static Optional<String> refusal(ClusterImage cluster, int namespace, AdministerRequest call) {
+    if (!call.hasCopy() && !cluster.auth().enabled() && isBeingRestored(cluster, namespace)) {
+      // This client has not logged in, and its user would outlast the restore.
+      return Optional.of("quorate: users and roles cannot change while a restore has not finished");
+    }
     if (namespace == NamespaceKeys.DEFAULT) {
       return call.hasDisable() && cluster.auth().enabled()
           ? refusalToDisable(cluster)
           : Optional.empty();
     }
-    return call.hasEnable() && !(call.hasCopy() && isBeingRestored(cluster))
+    // A restore of the whole cluster gives `default` the state of its source last.
+    return call.hasEnable() && !(call.hasCopy() && isBeingRestored(cluster, NamespaceKeys.DEFAULT))
         ? refusalToEnable(cluster)
         : Optional.empty();
   }
 
-  /** A restore of the whole cluster gives {@code default} the state of its source last. */
-  private static boolean isBeingRestored(ClusterImage cluster) {
-    InboundCopy copy = cluster.namespaces().table().copy(NamespaceKeys.DEFAULT);
+  private static boolean isBeingRestored(ClusterImage cluster, int namespace) {
+    InboundCopy copy = cluster.namespaces().table().copy(namespace);
     return InboundCopies.isClosed(copy) && !copy.getMigration();
   }
 
