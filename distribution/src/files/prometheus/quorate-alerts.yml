@@ -122,3 +122,17 @@ groups:
         annotations:
           summary: "The namespace {{ $labels.name }} has used {{ $value | humanizePercentage }} of its quota"
           action: "Delete keys, or run 'quorate namespace set NAME --quota SIZE'. At the quota it refuses writes."
+      - alert: QuorateArchiveSilent
+        expr: max by (job) (quorate_pd_archives_silent) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "An archive of the cluster has stopped, or cannot keep up"
+          action: "Run 'quorate status', which names it. Start 'quorate archive' again, and read its output (docs/backup.md#archive)."
+      - alert: QuorateCertificateExpires
+        expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.file }} of {{ $labels.instance }}, or its authority, expires within 14 days or cannot be read"
+          action: "Replace the files. The process needs no restart (docs/security.md#replace-certificates)."

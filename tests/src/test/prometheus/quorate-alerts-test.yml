@@ -57,6 +57,9 @@ tests:
       - {series: 'quorate_namespace_quota_used{job="db",instance="pd1",name="blog"}', values: 0.7x120}
       - {series: 'quorate_namespace_restore_unfinished{job="db",instance="pd1",name="shop"}', values: 0x100 1x20}
       - {series: 'quorate_namespace_restore_unfinished{job="db",instance="pd1",name="blog"}', values: 0x120}
+      - {series: 'quorate_pd_archives_silent{job="db",instance="pd1"}', values: 0x100 1x20}
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="db",instance="pd1",file="old"}', values: 1000000x120}
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="db",instance="pd1",file="new"}', values: 9000000x120}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 110m
@@ -78,6 +81,8 @@ tests:
           - {labels: '{alertname="QuorateStorageError"}', value: 1}
           - {labels: '{alertname="QuorateRestoreUnfinished"}', value: 1}
           - {labels: '{alertname="QuorateNamespaceNearQuota"}', value: 1}
+          - {labels: '{alertname="QuorateArchiveSilent"}', value: 1}
+          - {labels: '{alertname="QuorateCertificateExpires"}', value: 1}
 
   - name: no placement driver can be scraped
     interval: 1m

@@ -73,3 +73,6 @@ namespacePorts: {}
 
 # Adds the annotations by which many Prometheus installations find pods.
 prometheusAnnotations: true
+
+# The namespaces of Kubernetes whose pods may read the metrics, which name tenants and users.
+metricsFromNamespaces: [monitoring]

@@ -15,8 +15,8 @@ final class PlacementMeters implements MeterFilter {
   private PlacementMeters() {}
 
   /**
-   * Returns a registry whose meters appear in that of the process, all with names that start with
-   * {@code quorate.pd}.
+   * Returns a registry whose meters appear in that of the process, with names that start with
+   * {@code quorate.pd}. Those of namespaces keep their names, as in a separate PD.
    */
   static MeterRegistry within(MeterRegistry process) {
     CompositeMeterRegistry registry = new CompositeMeterRegistry();
@@ -27,15 +27,19 @@ final class PlacementMeters implements MeterFilter {
   /** Removes the meters of a member that has stopped. */
   static void removeFrom(MeterRegistry process) {
     process.getMeters().stream()
-        .filter(meter -> meter.getId().getName().startsWith(PREFIX))
+        .filter(meter -> isOwn(meter.getId().getName()))
         .forEach(process::remove);
   }
 
   @Override
   public Meter.Id map(Meter.Id id) {
     String name = id.getName();
+    return isOwn(name) ? id : id.withName(PREFIX + name.substring(name.indexOf('.') + 1));
+  }
+
+  private static boolean isOwn(String name) {
+    // The store measures the memory of a namespace.
     return name.startsWith(PREFIX)
-        ? id
-        : id.withName(PREFIX + name.substring(name.indexOf('.') + 1));
+        || (name.startsWith("quorate.namespace.") && !name.startsWith("quorate.namespace.memory"));
   }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Registers the metrics that belong to no single component of the store. Owner: {@link StoreNode}.
@@ -25,10 +26,8 @@ import java.util.regex.Pattern;
  */
 final class StoreMetrics {
 
-  /** The time series of single namespaces other than {@code default}. */
-  private static final Pattern OF_A_TENANT = Pattern.compile(
-      "^(quorate_namespace_\\w+\\{(?!.*\\bname=\"default\")|quorate_admission_tenant_\\w+\\{.*=\"namespace ).*\\n",
-      Pattern.MULTILINE);
+  /** The lines of the metrics that etcd has too. None of them names a tenant or a user. */
+  private static final Pattern OF_ETCD = Pattern.compile("^(# \\w+ )?(etcd|grpc|process)_");
 
   private StoreMetrics() {}
 
@@ -183,11 +182,14 @@ final class StoreMetrics {
    */
   static Optional<Supplier<String>> scrape(MeterRegistry metrics) {
     return metrics instanceof PrometheusMeterRegistry registry
-        ? Optional.of(() -> withoutTenants(registry.scrape()))
+        ? Optional.of(() -> ofEtcd(registry.scrape()))
         : Optional.empty();
   }
 
-  static String withoutTenants(String page) {
-    return OF_A_TENANT.matcher(page).replaceAll("");
+  static String ofEtcd(String page) {
+    return page.lines()
+        .filter(OF_ETCD.asPredicate())
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
   }
 }

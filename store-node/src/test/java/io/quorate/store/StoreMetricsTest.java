@@ -6,15 +6,16 @@ import org.junit.jupiter.api.Test;
 
 class StoreMetricsTest {
   @Test
-  void theClientPortShowsNoSeriesOfATenant() {
+  void theClientPortShowsOnlyTheMetricsOfEtcd() {
     String shared = """
-        quorate_namespace_size_bytes{name="default"} 1.0
-        quorate_admission_tenant_rate{api="sdk",tenant="user web"} 2.0
-        """;
-    String ofTenants = """
-        quorate_namespace_size_bytes{name="shop"} 3.0
-        quorate_admission_tenant_waiting{api="sdk",tenant="namespace 7"} 4.0
-        """;
-    assertThat(StoreMetrics.withoutTenants(ofTenants + shared + ofTenants)).isEqualTo(shared);
+# TYPE etcd_server_has_leader gauge
+etcd_server_has_leader 1.0
+""";
+    String others = """
+# HELP quorate_pd_future_bytes etcd_
+quorate_pd_future_bytes{name="etcd_shop"} 3.0
+quorate_admission_tenant_rate{api="sdk",tenant="user web"} 2.0
+""";
+    assertThat(StoreMetrics.ofEtcd(others + shared + others)).isEqualTo(shared);
   }
 }

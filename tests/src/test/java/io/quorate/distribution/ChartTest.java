@@ -83,6 +83,7 @@ class ChartTest {
     assertThat(objects)
         .containsOnlyKeys(
             "ConfigMap db-pd",
+            "NetworkPolicy db-metrics",
             "PodDisruptionBudget db-pd",
             "PodDisruptionBudget db-store",
             "Service db",
@@ -164,6 +165,7 @@ class ChartTest {
 
     assertThat(three)
         .containsOnlyKeys(
+            "NetworkPolicy db-metrics",
             "PodDisruptionBudget db-store",
             "Service db",
             "Service db-store",

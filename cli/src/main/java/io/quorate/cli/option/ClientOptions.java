@@ -126,7 +126,10 @@ public final class ClientOptions {
       boolean ofCluster = e instanceof QuorateException
           || e instanceof PlacementException
           || e instanceof CompletionException;
-      throw ofCluster && failure.exitCode() == ExitCode.UNAVAILABLE
+      // A server whose certificate is wrong runs.
+      throw ofCluster
+              && failure.exitCode() == ExitCode.UNAVAILABLE
+              && !failure.message().contains("certificate")
           ? new CommandFailedException(new Failure(
               failure.message() + "; check that the cluster is running and that --pd " + pd
                   + " is right",

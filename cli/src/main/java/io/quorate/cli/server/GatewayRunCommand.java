@@ -96,12 +96,10 @@ final class GatewayRunCommand implements Callable<Integer> {
     return new ProcessLoop(spec.commandLine())
         .run(
             "gateway",
-            () -> server
-                .metrics()
-                .start(
-                    registry -> GatewayNode.start(setup, registry),
-                    gateway -> new CompletableFuture<>(),
-                    GatewayNode::health),
+            () -> server.start(
+                registry -> GatewayNode.start(setup, registry),
+                gateway -> new CompletableFuture<>(),
+                GatewayNode::health),
             gateway ->
                 "gateway serves clients on " + gateway.node().address() + gateway.metricsText());
   }

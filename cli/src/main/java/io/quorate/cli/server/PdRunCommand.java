@@ -132,19 +132,17 @@ public final class PdRunCommand implements Callable<Integer> {
     return new ProcessLoop(spec.commandLine())
         .run(
             "placement driver",
-            () -> server
-                .metrics()
-                .start(
-                    registry -> PlacementNode.start(
-                        parsed,
-                        PlacementParts.of(listening, connecting, registry, shared)
-                            .withCertificates(certificates)
-                            .withPeerNames(peerNames)
-                            .withTokenTtl(placement.tokenTtl())
-                            .withBackendQuota(placement.backendQuota()),
-                        FoundingGuard.DELAY),
-                    PlacementNode::failure,
-                    pd -> HealthProbe.of(pd::health)),
+            () -> server.start(
+                registry -> PlacementNode.start(
+                    parsed,
+                    PlacementParts.of(listening, connecting, registry, shared)
+                        .withCertificates(certificates)
+                        .withPeerNames(peerNames)
+                        .withTokenTtl(placement.tokenTtl())
+                        .withBackendQuota(placement.backendQuota()),
+                    FoundingGuard.DELAY),
+                PlacementNode::failure,
+                pd -> HealthProbe.of(pd::health)),
             pd ->
                 "placement driver " + id + " listens on " + pd.node().address() + pd.metricsText(),
             pd -> pd.node().failure(),

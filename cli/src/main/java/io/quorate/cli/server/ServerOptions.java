@@ -1,10 +1,14 @@
 package io.quorate.cli.server;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.health.HealthProbe;
 import io.quorate.model.KeepAlive;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +72,17 @@ final class ServerOptions {
     return Optional.ofNullable(keepAliveInterval).map(given -> keepAlive());
   }
 
-  MetricsOptions metrics() {
-    return metrics;
+  /** Starts the process with its metrics, see {@link MetricsOptions#start}. */
+  <T extends AutoCloseable> Observed<T> start(
+      Function<MeterRegistry, T> start,
+      Function<T, CompletableFuture<String>> failure,
+      Function<T, HealthProbe> health) {
+    return metrics.start(
+        registry -> {
+          tls().bind(registry);
+          return start.apply(registry);
+        },
+        failure,
+        health);
   }
 }

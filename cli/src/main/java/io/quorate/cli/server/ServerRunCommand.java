@@ -91,10 +91,8 @@ public final class ServerRunCommand implements Callable<Integer> {
     return new ProcessLoop(spec.commandLine())
         .run(
             "server",
-            () -> server
-                .metrics()
-                .start(
-                    registry -> start(config, registry), ServerNode::failure, ServerNode::health),
+            () -> server.start(
+                registry -> start(config, registry), ServerNode::failure, ServerNode::health),
             running -> running.node().summary() + running.metricsText(),
             running -> running.node().failure(),
             running -> running.node().isRemoved(),

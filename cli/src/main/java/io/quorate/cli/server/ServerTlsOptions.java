@@ -2,7 +2,9 @@ package io.quorate.cli.server;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.cli.option.ClientTlsOptions;
+import io.quorate.client.transport.CertificateExpiry;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsConfig;
@@ -303,6 +305,16 @@ final class ServerTlsOptions {
         peerTrusted(),
         Optional.of(identity),
         Optional.ofNullable(peerTrustedCaFile == null ? null : trustedCaFile)));
+  }
+
+  /** Registers the metrics of the certificates' expiry. */
+  void bind(MeterRegistry registry) {
+    Optional.ofNullable(certFile)
+        .ifPresent(
+            file -> CertificateExpiry.bind(registry, file, Optional.ofNullable(trustedCaFile)));
+    Optional.ofNullable(peerCertFile)
+        .filter(file -> !file.equals(certFile))
+        .ifPresent(file -> CertificateExpiry.bind(registry, file, peerTrusted()));
   }
 
   private Optional<TlsConfig.Identity> peer() {

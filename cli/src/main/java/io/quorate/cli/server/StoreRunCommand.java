@@ -82,15 +82,13 @@ public final class StoreRunCommand implements Callable<Integer> {
     return new ProcessLoop(spec.commandLine())
         .run(
             "store",
-            () -> server
-                .metrics()
-                .start(
-                    registry -> retired.start(
-                        parsed.dataDir(),
-                        spec.commandLine().getErr(),
-                        () -> StoreNode.start(parsed, registry, store.engine())),
-                    StoreNode::failure,
-                    StoreNode::health),
+            () -> server.start(
+                registry -> retired.start(
+                    parsed.dataDir(),
+                    spec.commandLine().getErr(),
+                    () -> StoreNode.start(parsed, registry, store.engine())),
+                StoreNode::failure,
+                StoreNode::health),
             running -> "store " + running.node().identity().store() + " serves clients on "
                 + running.node().clientAddress() + ", stores on "
                 + running.node().peerAddress()

@@ -512,9 +512,7 @@ final class LeaderFinder {
                 + "): check the placement driver addresses"));
       } else if (waiting == 0) {
         result.completeExceptionally(new PlacementException(
-            PlacementError.Code.UNAVAILABLE,
-            "no placement driver responds (" + failures
-                + "): check that it is running and that its address is right"));
+            PlacementError.Code.UNAVAILABLE, "no placement driver responds (" + failures + ")"));
       }
     }
 

@@ -6,11 +6,13 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.RepeatedFailureLog;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import javax.net.ssl.SSLHandshakeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class CallerGate extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(CallerGate.class);
+  private static final RepeatedFailureLog HANDSHAKES =
+      new RepeatedFailureLog("TLS handshake failed", LOG::warn);
 
   private final Function<Channel, CompletableFuture<Optional<String>>> check;
   private final Deque<Object> received = new ArrayDeque<>();
@@ -33,6 +37,12 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    // Other failures are those of probes, which send no TLS or only open a connection.
+    if (event instanceof SslHandshakeCompletionEvent failed
+        && failed.cause() instanceof SSLHandshakeException cause) {
+      HANDSHAKES.failed("remote=" + ctx.channel().remoteAddress() + " local="
+          + ctx.channel().localAddress() + " cause=" + ConnectionHints.ofHandshake(cause));
+    }
     if (!(event instanceof SslHandshakeCompletionEvent handshake) || !handshake.isSuccess()) {
       ctx.fireUserEventTriggered(event);
       return;

@@ -55,9 +55,14 @@ final class CallerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    Optional<String> refusal = refusalAsClient(chain);
-    if (refusal.isPresent() && refusalAsPeer(chain).isPresent()) {
-      throw new CertificateException(refusal.get());
+    try {
+      if (clients.isPresent()) {
+        clients.get().checkClientTrusted(chain, AUTH_TYPE);
+      }
+    } catch (CertificateException refusal) {
+      if (refusalAsPeer(chain).isPresent()) {
+        throw refusal;
+      }
     }
   }
 

@@ -6,6 +6,8 @@ import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.TrustAnchor;
@@ -46,13 +48,6 @@ final class CertificateChains {
     }
   }
 
-  /** A certificate breaks a rule. The message names both. */
-  static final class DefectException extends CertificateException {
-    DefectException(String message) {
-      super(message);
-    }
-  }
-
   private CertificateChains() {}
 
   /**
@@ -75,7 +70,9 @@ final class CertificateChains {
       return;
     }
     requireSecureSignature(leaf);
-    CertificateException failure = invalid(leaf, "is signed by an unknown authority");
+    CertificateException failure = new CertificateException("certificate '"
+        + leaf.getSubjectX500Principal() + "' is not signed by a trusted authority, but by '"
+        + leaf.getIssuerX500Principal() + "'");
     List<X509Certificate> candidates = new ArrayList<>(List.of(leaf));
     for (X509Certificate issuer : chain.subList(1, chain.size())) {
       try {
@@ -125,9 +122,15 @@ final class CertificateChains {
 
   private static void requireUsable(X509Certificate certificate, Purpose purpose, Instant now)
       throws CertificateException {
-    if (now.isBefore(certificate.getNotBefore().toInstant())
-        || now.isAfter(certificate.getNotAfter().toInstant())) {
-      throw invalid(certificate, "has expired or is not yet valid");
+    // Netty chooses the alert for the other side by the class of the exception.
+    String name = "certificate '" + certificate.getSubjectX500Principal() + "' ";
+    if (now.isBefore(certificate.getNotBefore().toInstant())) {
+      throw new CertificateNotYetValidException(
+          name + "is not valid before " + certificate.getNotBefore().toInstant());
+    }
+    if (now.isAfter(certificate.getNotAfter().toInstant())) {
+      throw new CertificateExpiredException(
+          name + "has expired at " + certificate.getNotAfter().toInstant());
     }
     List<String> purposes = certificate.getExtendedKeyUsage();
     if (purposes != null && Stream.of(purpose.oid, ANY_PURPOSE).noneMatch(purposes::contains)) {
@@ -184,7 +187,7 @@ final class CertificateChains {
   }
 
   private static CertificateException invalid(X509Certificate certificate, String reason) {
-    return new DefectException(
+    return new CertificateException(
         "certificate '" + certificate.getSubjectX500Principal() + "' " + reason);
   }
 }

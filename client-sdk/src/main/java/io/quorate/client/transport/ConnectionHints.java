@@ -2,7 +2,12 @@ package io.quorate.client.transport;
 
 import io.grpc.Status;
 import io.quorate.model.HostNames;
+import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 
 /** Explains failed connections, in particular when only one side uses TLS. Pure. */
 final class ConnectionHints {
@@ -14,7 +19,45 @@ final class ConnectionHints {
   private static final String REQUIRES_TLS =
       "the server seems to require TLS: set --cacert, or --cert-file and --key-file on a server";
 
+  /** The errors of BoringSSL and the JDK that have one cause. An alert comes from the server. */
+  private static final List<Map.Entry<Pattern, String>> MEANINGS = List.of(
+      meaning(
+          "not an ssl/tls record|wrong_version_number",
+          "the server does not use TLS, so remove the TLS options"),
+      meaning(
+          "certificate_required",
+          "the server requires a client certificate, so set --cert and --key"),
+      meaning(
+          "certificate_expired",
+          "the server has refused this side's certificate, which has expired or is not valid yet"),
+      meaning(
+          "protocol_version|unsupported_protocol",
+          "the two sides have no version of TLS in common"),
+      meaning(
+          "key_usage_bit_incorrect",
+          "the server's certificate lacks the key usage digitalSignature, so reissue it, or start this side with -D"
+              + SslContexts.JDK_PROPERTY + "=true"),
+      meaning("alert", "the server has refused the connection, and its log has the cause"));
+
   private ConnectionHints() {}
+
+  private static Map.Entry<Pattern, String> meaning(String error, String text) {
+    return Map.entry(Pattern.compile(error, Pattern.CASE_INSENSITIVE), text);
+  }
+
+  /** Returns the cause of a failed handshake at a port, for its log. */
+  static String ofHandshake(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return "the caller's " + cause.getMessage();
+      }
+    }
+    String error = String.valueOf(failure.getMessage()).replaceFirst(".*OPENSSL_internal:", "");
+    return error.contains("KEY_USAGE_BIT_INCORRECT")
+        ? "the caller's certificate lacks the key usage digitalSignature: reissue it, or start this process with -D"
+            + SslContexts.JDK_PROPERTY + "=true"
+        : error;
+  }
 
   /** Returns the status of a failed call in one line, with a hint if the cause is known. */
   static String explain(Status status, boolean tls) {
@@ -37,12 +80,7 @@ final class ConnectionHints {
     if (message.contains(HostNames.UNRESOLVED)) {
       return status.getCode() + " " + HostNames.UNRESOLVED;
     }
-    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateChains.DefectException) {
-        return message + " (in the server's chain, " + cause.getMessage() + ")";
-      }
-    }
-    String hint = tls ? ofTls(reasons(status)) : ofPlain(reasons(status));
+    String hint = tls ? ofTls(status) : ofPlain(reasons(status));
     return hint.isEmpty() ? message : message + " (" + hint + ")";
   }
 
@@ -69,32 +107,30 @@ final class ConnectionHints {
     return "";
   }
 
-  private static String ofTls(String reasons) {
-    if (reasons.contains("not an ssl/tls record") || reasons.contains("wrong_version_number")) {
-      return "the server does not use TLS: remove the TLS options";
+  /**
+   * Returns what this side has found in the server's certificate, or else the error of the TLS
+   * library.
+   */
+  private static String ofTls(Status status) {
+    String found = "";
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return "the server's " + cause.getMessage();
+      }
+      found = found.isEmpty() && cause instanceof SSLException
+          ? String.valueOf(cause.getMessage())
+          : found;
     }
-    if (reasons.contains("unable to find valid certification path")
-        || reasons.contains("certificate_verify_failed")
-        || reasons.contains("pkix")) {
-      return "the server's certificate is not signed by a trusted authority: check --cacert, or --trusted-ca-file and --peer-trusted-ca-file on a server";
-    }
-    if (reasons.contains("no subject alternative names") || reasons.contains("no name matching")) {
-      return "the server's certificate is not valid for this address";
-    }
-    if (reasons.contains("certificate is revoked")) {
-      return "the server's certificate is revoked";
-    }
-    if (reasons.contains("protocol_version") || reasons.contains("unsupported_protocol")) {
-      return "the two sides have no version of TLS in common: check --tls-min-version and --tls-max-version";
-    }
-    // The other side reported the failure as a TLS alert.
-    if (reasons.contains("alert") || reasons.contains("handshake_failure")) {
-      return "the server requires a client certificate signed by its authorities: set --cert and --key"
-          + "; if they are set, check the server's revocation lists, --peer-cert-allowed-cn and --cipher-suites"
-          + "; if only one side has an Ed25519 or P-521 key, start the other with -D"
-          + SslContexts.JDK_PROPERTY
-          + "=true";
-    }
-    return "";
+    String error =
+        found.replaceFirst(".*OPENSSL_internal:", "").lines().findFirst().orElse("");
+    String known = MEANINGS.stream()
+        .filter(meaning -> meaning.getKey().matcher(error).find())
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse("");
+    return error.isEmpty()
+        ? ""
+        : (known.isEmpty() ? "TLS has failed" : known) + ": "
+            + error.substring(0, Math.min(error.length(), 80));
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.client.transport;
 
-import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.quorate.client.transport.CertificateChains.Purpose;
 import java.io.IOException;
 import java.net.Socket;
@@ -11,25 +10,24 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Trust manager for the authorities in a file. Checks the file when connections start, so that a
- * changed list needs no restart. Existing connections stay open. Server names are verified as
- * usual. Owned by its credentials. Thread-safe.
+ * changed list needs no restart. Existing connections stay open. Server names are verified as by
+ * etcd's client. Owned by its credentials. Thread-safe.
  */
 final class RenewedTrust extends X509ExtendedTrustManager {
   private final Optional<Path> file;
   private final Optional<Path> alsoTrusted;
-  private final AdvancedTlsX509TrustManager current;
-  private final AdvancedTlsX509TrustManager withoutName;
+
   private final RenewedFiles renewed;
   private final Optional<CertificateRestrictions> restrictions;
   private volatile List<X509Certificate> trusted = List.of();
@@ -38,7 +36,7 @@ final class RenewedTrust extends X509ExtendedTrustManager {
    * Reads the files.
    *
    * @param file absent: the authorities of the JVM
-   * @param alsoTrusted file whose authorities count, too, if the first file contains none of them
+   * @param alsoTrusted file whose authorities count, too
    * @param policy may refuse certificates of these authorities
    * @throws IllegalArgumentException if a file cannot be read or used
    */
@@ -46,10 +44,6 @@ final class RenewedTrust extends X509ExtendedTrustManager {
     this.file = file;
     this.alsoTrusted = alsoTrusted;
     try {
-      this.current = AdvancedTlsX509TrustManager.newBuilder().build();
-      this.withoutName = AdvancedTlsX509TrustManager.newBuilder()
-          .setVerification(AdvancedTlsX509TrustManager.Verification.CERTIFICATE_ONLY_VERIFICATION)
-          .build();
       this.renewed = new RenewedFiles(
           Stream.concat(file.stream(), alsoTrusted.stream()).toList(),
           System::nanoTime,
@@ -81,13 +75,8 @@ final class RenewedTrust extends X509ExtendedTrustManager {
     List<X509Certificate> authorities =
         new ArrayList<>(file.isPresent() ? PemFiles.certificates(file.get()) : authoritiesOfJvm());
     if (file.isPresent() && alsoTrusted.isPresent()) {
-      List<X509Certificate> others = PemFiles.certificates(alsoTrusted.get());
-      if (Collections.disjoint(authorities, others)) {
-        authorities.addAll(others);
-      }
+      authorities.addAll(PemFiles.certificates(alsoTrusted.get()));
     }
-    current.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
-    withoutName.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
     trusted = List.copyOf(authorities);
   }
 
@@ -111,22 +100,19 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    renewed.check();
-    String host = engine == null ? null : engine.getPeerHost();
-    if (host != null && host.contains("_")) {
-      // The JDK refuses such a name, whatever the certificate contains.
-      requireName(chain[0], host);
-      withoutName.checkServerTrusted(chain, authType, engine);
-    } else {
-      current.checkServerTrusted(chain, authType, engine);
-    }
-    verify(chain, Purpose.SERVER);
+    checkServer(chain, engine.getPeerHost());
   }
 
-  private static void requireName(X509Certificate certificate, String host)
+  /** Only the subject alternative names count, and a wildcard stands for one whole label. */
+  private void checkServer(X509Certificate[] chain, @Nullable String host)
       throws CertificateException {
-    if (!CertificateHosts.of(certificate).names().contains(host.toLowerCase(Locale.ROOT))) {
-      throw new CertificateException("No subject alternative DNS name matching " + host + " found");
+    renewed.check();
+    verify(chain, Purpose.SERVER);
+    CertificateHosts hosts = CertificateHosts.of(chain[0]);
+    if (host == null || !hosts.matches(host)) {
+      throw new CertificateException("certificate '" + chain[0].getSubjectX500Principal()
+          + "' is not valid for " + host + ": its subject alternative names are "
+          + Stream.concat(hosts.names().stream(), hosts.addresses().stream()).toList());
     }
   }
 
@@ -139,9 +125,7 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    renewed.check();
-    current.checkServerTrusted(chain, authType, socket);
-    verify(chain, Purpose.SERVER);
+    checkServer(chain, ((SSLSocket) socket).getHandshakeSession().getPeerHost());
   }
 
   @Override
@@ -155,7 +139,7 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    current.checkServerTrusted(chain, authType);
+    checkServer(chain, null);
   }
 
   /**

@@ -23,7 +23,10 @@ import javax.net.ssl.SSLSessionContext;
  * does not negotiate. Stateless. Blocks on disk I/O.
  */
 final class SslContexts {
-  /** System property that selects the JDK if only the other side has such a key. */
+  /**
+   * System property that selects the JDK if only the other side has such a key, or the own
+   * certificate may not sign.
+   */
   static final String JDK_PROPERTY = "quorate.tls.jdk";
 
   private static final int P521_BITS = 521;
@@ -37,9 +40,24 @@ final class SslContexts {
   static boolean needsJdk(
       Optional<Path> chain, Optional<Path> trusted, Optional<Path> alsoTrusted) {
     return Boolean.getBoolean(JDK_PROPERTY)
+        || chain.filter(SslContexts::cannotSign).isPresent()
         || Stream.of(chain, trusted, alsoTrusted)
             .flatMap(Optional::stream)
             .anyMatch(SslContexts::hasKeyOfJdk);
+  }
+
+  /**
+   * BoringSSL refuses a certificate whose key usage lacks signatures. etcd and the JDK's handshake
+   * ignore it.
+   */
+  private static boolean cannotSign(Path file) {
+    try {
+      boolean[] usage = PemFiles.certificates(file).get(0).getKeyUsage();
+      return usage != null && !usage[0];
+    } catch (IOException | GeneralSecurityException e) {
+      // The key manager reports it.
+      return false;
+    }
   }
 
   private static boolean hasKeyOfJdk(Path file) {
@@ -60,15 +78,13 @@ final class SslContexts {
     tls.identity().ifPresent(own -> builder.keyManager(own.keyManager()));
     builder.trustManager(new RenewedTrust(tls.trusted(), tls.alsoTrusted(), policy));
     SslContext context = configure(builder, tls.needsJdkProvider(), policy).build();
-    if (policy.restrictsCertificates()) {
-      preventResumption(context.sessionContext());
-    }
+    preventResumption(context.sessionContext());
     return context;
   }
 
   /**
-   * A client of gRPC does not check the certificate of a resumed session. The JDK cannot disable
-   * its cache.
+   * A resumed session keeps both certificates, although they may have been replaced or revoked. The
+   * JDK cannot disable its cache.
    */
   private static void preventResumption(SSLSessionContext sessions) {
     if (sessions instanceof OpenSslSessionContext boringSsl) {

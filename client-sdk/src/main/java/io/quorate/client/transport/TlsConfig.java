@@ -2,8 +2,6 @@ package io.quorate.client.transport;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.quorate.api.Api;
 import java.io.IOException;
@@ -19,7 +17,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param trusted PEM file with the authorities of server certificates; absent: those of the JVM
  * @param identity certificate chain and key of this process, for mutual TLS
  * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have
- *     different ones; ignored if {@code trusted} is absent or contains one of them
+ *     different ones; ignored if {@code trusted} is absent
  */
 @Api
 public record TlsConfig(
@@ -66,27 +64,11 @@ public record TlsConfig(
   }
 
   ChannelCredentials credentials(TlsPolicy policy) {
-    if (needsJdkProvider() || !policy.equals(TlsPolicy.defaults())) {
-      try {
-        return NettySslContextChannelCredentials.create(SslContexts.forClient(this, policy));
-      } catch (SSLException e) {
-        throw unusable(this, e);
-      }
-    }
-    // These credentials work with every transport of gRPC.
-    TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
-    if (trusted.isPresent()) {
-      builder.trustManager(new RenewedTrust(trusted, alsoTrusted));
-    }
-    identity.ifPresent(own -> builder.keyManager(own.keyManager()));
-    ChannelCredentials credentials = builder.build();
     try {
-      // This validates the files before anything is started with them.
-      var unused = NettyChannelBuilder.forAddress("localhost", 1, credentials);
-    } catch (RuntimeException e) {
+      return NettySslContextChannelCredentials.create(SslContexts.forClient(this, policy));
+    } catch (SSLException e) {
       throw unusable(this, e);
     }
-    return credentials;
   }
 
   /** Same as {@link #credentials()}, or without TLS if it is not configured. */

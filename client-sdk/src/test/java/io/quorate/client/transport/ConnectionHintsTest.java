@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import org.junit.jupiter.api.Test;
 
 class ConnectionHintsTest {
@@ -27,7 +28,7 @@ class ConnectionHintsTest {
 
   @Test
   void aDefectOfTheChainIsNamed() {
-    Exception defect = new CertificateChains.DefectException("certificate 'CN=ca' has expired");
+    Exception defect = new CertificateException("certificate 'CN=ca' has expired");
     assertThat(explain(new IOException("handshake", defect), true)).contains("'CN=ca' has expired");
   }
 

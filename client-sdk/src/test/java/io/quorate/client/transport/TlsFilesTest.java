@@ -50,14 +50,14 @@ class TlsFilesTest {
   }
 
   @Test
-  void peersDoNotTrustOtherAuthoritiesOfClientsIfTheyHaveOneInCommon() throws Exception {
+  void aProcessReachesAClientPortWhileBothFilesStillHaveTheOldAuthority() throws Exception {
     Path both = Files.writeString(
         directory.resolve("both"),
         Files.readString(sample("ec.crt")) + Files.readString(sample("rsa.crt")));
     assertThat(connects(
             new ListenerTls(identity("rsa"), Optional.empty(), /* demanding= */ false),
             new TlsConfig(authority("ec"), Optional.empty(), Optional.of(both))))
-        .isFalse();
+        .isTrue();
   }
 
   private static PrivateKey key(TlsConfig.Identity identity) {

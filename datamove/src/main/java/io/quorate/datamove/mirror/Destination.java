@@ -106,6 +106,7 @@ final class Destination implements AutoCloseable {
 
   private void check(KeyValue kv) {
     if (own.isForeign(kv) && !(kv.version() == 0 && mayHaveExpired(kv))) {
+      cluster.read(keys.checkpoint()).map(KeyValue::value).ifPresent(keys::requireNotPromoted);
       throw new ChangeSinkException("another client has written key " + kv.key()
           + " in the target, at revision " + kv.modRevision()
           + ", so mirror " + keys.name()

@@ -69,10 +69,7 @@ final class MirrorSink implements BufferedChangeSink {
     if (checkpoint.isEmpty()) {
       return;
     }
-    if (checkpoint.get().toUtf8().startsWith(OwnKeys.PROMOTED)) {
-      throw new ChangeSinkException("the target was promoted, which has ended mirror "
-          + settings.name() + " for good: do not start it again");
-    }
+    keys.requireNotPromoted(checkpoint.get());
     String place = "mirror " + settings.name() + " in the target";
     String remedy = "delete its copy and the keys with the prefix " + keys.prefix()
         + " there, or choose another --name and --into-prefix";

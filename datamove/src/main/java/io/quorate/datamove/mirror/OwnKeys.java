@@ -1,5 +1,6 @@
 package io.quorate.datamove.mirror;
 
+import io.quorate.client.changes.ChangeSinkException;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.model.Bytes;
 
@@ -11,6 +12,14 @@ record OwnKeys(String name) {
   /** Returns whether a key belongs to a mirror or a migration. Such keys are not copied. */
   static boolean isInternal(Bytes key) {
     return key.startsWith(MirrorTarget.OWN_KEYS) || key.startsWith(MigrationKeys.PREFIX);
+  }
+
+  /** Throws if the value of the checkpoint says that the mirror has ended for good. */
+  void requireNotPromoted(Bytes checkpoint) {
+    if (checkpoint.toUtf8().startsWith(PROMOTED)) {
+      throw new ChangeSinkException("the target was promoted, which has ended mirror " + name
+          + " for good: do not start it again");
+    }
   }
 
   Bytes prefix() {

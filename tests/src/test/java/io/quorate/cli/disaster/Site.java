@@ -85,6 +85,7 @@ final class Site implements AutoCloseable {
   private final Map<String, QuorateClient> clients = new HashMap<>();
   private final Map<String, Space> spaces = new TreeMap<>(Map.of(DEFAULT, new Space(false)));
   private Optional<QuorateClient> root = Optional.empty();
+  private final QuorateClient anonymous;
   private int names;
 
   Site(Random random, HistoryLimits history) {
@@ -94,6 +95,8 @@ final class Site implements AutoCloseable {
         .clusterKey(ClusterKey.random())
         .configurePds(config -> config.withHistory(history))
         .start();
+    this.anonymous = QuorateClient.open(
+        ClientConfig.of(cluster.pdAddresses()).withTimeouts(TIMEOUT, Duration.ofSeconds(10)));
   }
 
   /** Returns the options without which no command reaches the cluster. */
@@ -117,7 +120,7 @@ final class Site implements AutoCloseable {
   }
 
   QuorateClient operator() {
-    return requiresLogin() ? root.orElseThrow() : cluster.client();
+    return requiresLogin() ? root.orElseThrow() : anonymous;
   }
 
   QuorateClient in(String namespace) {
@@ -328,6 +331,7 @@ final class Site implements AutoCloseable {
   public void close() {
     closeClients();
     root.ifPresent(QuorateClient::close);
+    anonymous.close();
     cluster.close();
   }
 }

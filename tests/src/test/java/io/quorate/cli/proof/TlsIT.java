@@ -243,7 +243,7 @@ class TlsIT {
   void clientWithoutCertificateGetsAClearError() {
     refused(
         UNAVAILABLE,
-        "the server requires a client certificate signed by its authorities",
+        "the server requires a client certificate",
         List.of("--cacert=" + authority.file("ca.pem")));
   }
 
@@ -251,7 +251,7 @@ class TlsIT {
   void certificateOfAnotherAuthorityGetsAClearError() {
     refused(
         UNAVAILABLE,
-        "the server requires a client certificate signed by its authorities",
+        "the server has refused the connection",
         List.of(
             "--cacert=" + authority.file("ca.pem"),
             "--cert=" + foreign.file("client.pem"),
@@ -571,10 +571,7 @@ class TlsIT {
       Awaitility.await().atMost(TIMEOUT).until(() -> !takes(port, foreign));
       assertThat(takes(port, authority)).as("port %s after", port).isTrue();
     }
-    refused(
-        UNAVAILABLE,
-        "the server requires a client certificate signed by its authorities",
-        unexpected);
+    refused(UNAVAILABLE, "the server has refused the connection", unexpected);
   }
 
   /** Checks the same for the connecting side, with several channels of one factory. */
