@@ -35,48 +35,45 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
-    <spring-security.version>6.5.1</spring-security.version>
-    <gson.version>2.13.2</gson.version>
-    <grpc.version>1.85.1</grpc.version>
+    <spring-security.version>7.2.1</spring-security.version>
+    <gson.version>2.15.0</gson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- The version of gRPC itself. Code from protoc 4 would not run in programs that have this one. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <protoc.grpc.version>1.83.1</protoc.grpc.version>
     <jraft.version>1.4.1</jraft.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <caffeine.version>3.2.3</caffeine.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <!-- Tests only: an S3 server. -->
-    <s3proxy.version>2.9.0</s3proxy.version>
-    <s3proxy.jclouds.version>2.7.0</s3proxy.jclouds.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.21.9</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <kafka.version>4.4.0</kafka.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <pcollections.version>5.0.0</pcollections.version>
     <jmh.version>1.37</jmh.version>
     <ycsb.version>0.17.0</ycsb.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <junit.version>5.14.1</junit.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <!-- Tests only: etcd's Java client, and the netty of its Vert.x. -->
     <jetcd.version>0.8.7</jetcd.version>
-    <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
+    <jetcd.netty.version>4.2.22.Final</jetcd.netty.version>
 
-    <nullaway.jspecify>false</nullaway.jspecify>
-    <!-- JDK 24 and later warn of native access unless it is enabled. -->
-    <jvm.native.access></jvm.native.access>
+    <jvm.native.access>--enable-native-access=ALL-UNNAMED</jvm.native.access>
     <!-- The launcher turns this off: a warning that a newer JDK adds must not stop a user's first start. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <errorprone.skip>false</errorprone.skip>
@@ -117,8 +114,8 @@
     <dependencies>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.14.1</version></dependency>
-      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.5</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.17.1</version></dependency>
+      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.7</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
 
@@ -204,16 +201,17 @@
         <version>${s3proxy.version}</version>
         <exclusions>
           <!-- Only its store in files is used. -->
-          <exclusion><groupId>com.amazonaws</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>com.azure</groupId><artifactId>*</artifactId></exclusion>
-          <exclusion><groupId>com.google.auto.service</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.github.openstack4j.core</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.github.openstack4j.core.connectors</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.google.cloud</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>com.google.jimfs</groupId><artifactId>*</artifactId></exclusion>
-          <exclusion><groupId>org.apache.jclouds</groupId><artifactId>jclouds-allblobstore</artifactId></exclusion>
+          <exclusion><groupId>org.apache.sshd</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>args4j</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>org.apache.jclouds.api</groupId><artifactId>s3</artifactId><version>${s3proxy.jclouds.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -273,11 +271,11 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version><configuration><skip>${deploy.skip}</skip></configuration></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version><configuration><skip>${deploy.skip}</skip></configuration></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <configuration><archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
         </plugin>
         <plugin>
@@ -308,17 +306,17 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- InlineMeSuggester's annotation would be a dependency of every user. InvalidBlockTag rejects Javadoc's tag "hidden". -->
-                  <arg>-Xplugin:ErrorProne -Xep:DefaultLocale:WARN -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:DefaultLocale:WARN -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                 </compilerArgs>
               </configuration>
             </execution>
           </executions>
         </plugin>
         <plugin>
-          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options} -Djunit.jupiter.execution.timeout.default=${test.timeout}</argLine>
             <includes>
@@ -328,7 +326,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <includes>
               <include>**/*Simulation.java</include>
@@ -350,7 +348,7 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version>
+          <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.16</version>
           <executions>
             <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
             <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
@@ -358,7 +356,7 @@
         </plugin>
         <plugin>
           <!-- Fails the build where a program written against a release would no longer compile or link. -->
-          <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.23.1</version>
+          <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>1.1.0</version>
           <configuration>
             <parameter>
               <accessModifier>protected</accessModifier>
@@ -408,13 +406,13 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version>
+          <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
         </plugin>
         <plugin>
-          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -430,15 +428,15 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
           <executions>
             <execution>
               <id>house-rules</id>
               <goals><goal>enforce</goal></goals>
               <configuration>
                 <rules>
-                  <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                  <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
+                  <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                  <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                   <banDuplicatePomDependencyVersions/>
                 </rules>
               </configuration>
@@ -510,7 +508,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
             <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
           <plugin>
@@ -561,7 +559,7 @@
           </plugin>
           <plugin>
             <!-- POMs without parent, so without its build repositories. -->
-            <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+            <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.10.2</version>
             <configuration>
               <flattenMode>${flatten.mode}</flattenMode>
               <flattenDependencyMode>${flatten.dependencies}</flattenDependencyMode>
@@ -574,17 +572,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- NullAway refuses this mode with most builds of JDK 21. -->
-      <id>jdk22-and-later</id>
-      <activation><jdk>[22,)</jdk></activation>
-      <properties><nullaway.jspecify>true</nullaway.jspecify></properties>
-    </profile>
-    <profile>
-      <id>jdk24-and-later</id>
-      <activation><jdk>[24,)</jdk></activation>
-      <properties><jvm.native.access>--enable-native-access=ALL-UNNAMED</jvm.native.access></properties>
     </profile>
   </profiles>
 </project>

@@ -38,7 +38,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.5.0</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.11.0</version>
         <executions>
           <execution>
             <id>third-party-notices</id><phase>prepare-package</phase><goals><goal>add-third-party</goal></goals>
@@ -52,7 +52,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+        <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
         <executions>
           <execution>
             <id>bill-of-materials</id><phase>prepare-package</phase><goals><goal>makeBom</goal></goals>
@@ -69,7 +69,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version>
         <executions>
           <execution>
             <id>archive</id>
@@ -99,7 +99,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version>
+            <groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version>
             <executions>
               <execution>
                 <phase>package</phase>

@@ -26,7 +26,7 @@
           <configuration><forceCreation>true</forceCreation></configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version>
           <configuration>
             <!-- The contained artifacts are optional dependencies, which users do not get. -->
             <createDependencyReducedPom>false</createDependencyReducedPom>

@@ -12,10 +12,10 @@
   <description>A client for Spring Boot 3.5 and 4 applications, with health, metrics, locks and leader election.</description>
 
   <properties>
-    <spring-boot.version>4.0.10</spring-boot.version>
-    <spring-boot-3.version>3.5.7</spring-boot-3.version>
-    <spring.version>7.0.11</spring.version>
-    <spring-integration.version>7.0.4</spring-integration.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
   </properties>
 
   <dependencies>

@@ -20,7 +20,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- build/try-artifacts also sets "-shaded", and other versions. -->
     <variant></variant>
     <grpc.version>1.68.1</grpc.version>
@@ -36,11 +36,11 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin>
-          <artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version>
+          <artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
           <configuration><outputFile>${project.build.directory}/libraries</outputFile></configuration>
           <executions><execution><goals><goal>build-classpath</goal></goals></execution></executions>
         </plugin>

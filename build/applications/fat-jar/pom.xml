@@ -16,7 +16,7 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+        <artifactId>maven-shade-plugin</artifactId><version>3.6.2</version>
         <executions><execution><goals><goal>shade</goal></goals></execution></executions>
       </plugin>
     </plugins>

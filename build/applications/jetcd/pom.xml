@@ -13,6 +13,6 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk-shaded</artifactId><version>${quorate.version}</version></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded-shaded</artifactId><version>${quorate.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.1</version><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.5</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -22,10 +22,7 @@ public final class OwnerOnly {
 
   /** Creates a directory and its missing parents. */
   public static void createDirectories(Path directory) throws IOException {
-    // Before Java 20, createDirectories fails for a link to a directory.
-    if (!FileStatus.isDirectory(directory)) {
-      Files.createDirectories(directory, permissions(directory, "rwx------"));
-    }
+    Files.createDirectories(directory, permissions(directory, "rwx------"));
   }
 
   /** Opens a file that the options may create. */

@@ -16,10 +16,9 @@ public final class ChildJvm {
         System.getProperty("java.class.path")));
     line.addAll(List.of(System.getProperty("quorate.process.options", "-XX:TieredStopAtLevel=1")
         .split(" +(?=-)", -1)));
-    if (Runtime.version().feature() >= 24) {
-      line.addAll(
-          List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-    }
+
+    line.addAll(
+        List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     line.addAll(options);
     line.add(Quorate.class.getName());
     line.addAll(arguments);

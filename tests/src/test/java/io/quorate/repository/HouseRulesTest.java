@@ -90,24 +90,6 @@ class HouseRulesTest {
     assertThat(reading).containsExactly("ConsistencyChecker.java");
   }
 
-  /**
-   * JDK 23 and later warn of a Javadoc comment without a declaration. This finds it on every JDK.
-   */
-  @Test
-  void noJavadocCommentFollowsAnother() throws IOException {
-    Pattern twoComments = Pattern.compile("\\*/\\s*\\n\\s*/\\*\\*");
-    List<Path> sources = Sources.in("src/main/java");
-    sources.addAll(Sources.in("src/test/java"));
-
-    List<Path> offences = new ArrayList<>();
-    for (Path source : sources) {
-      if (twoComments.matcher(Files.readString(source)).find()) {
-        offences.add(source);
-      }
-    }
-    assertThat(offences).isEmpty();
-  }
-
   private static List<String> longMethods(Path root, List<Path> sources) throws IOException {
     List<String> offences = new ArrayList<>();
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

@@ -94,10 +94,9 @@ record YcsbRun(Phase phase, YcsbBinding binding, String measurementType, RunCont
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx512m");
     command.addAll(binding.options());
-    if (Runtime.version().feature() >= 24) {
-      command.add("--enable-native-access=ALL-UNNAMED");
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(List.of("-cp", binding.classPath(), "site.ycsb.Client"));
     command.addAll(List.of(phase.isLoad() ? "-load" : "-t", "-s", "-db", binding.type()));
     command.addAll(List.of("-P", properties.toString()));

@@ -41,7 +41,7 @@ final class TextInput extends Reader {
   static TextInput open(InputStream raw) throws IOException {
     InputStream in = new BufferedInputStream(raw, BUFFER_SIZE);
     if (magic(in).startsWith("1f8b")) {
-      in = new BufferedInputStream(gunzip(in), BUFFER_SIZE);
+      in = new BufferedInputStream(new GZIPInputStream(in), BUFFER_SIZE);
     }
     String magic = magic(in);
     if (magic.equals("504b0304") || magic.equals("d0cf11e0")) {
@@ -59,22 +59,6 @@ final class TextInput extends Reader {
     }
     boolean wide = magic.startsWith("feff") || magic.startsWith("fffe");
     return new TextInput(in, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-  }
-
-  /**
-   * Reads all members. Before JDK 23, {@link GZIPInputStream} ends after a member if a pipe has no
-   * bytes available yet.
-   */
-  private static InputStream gunzip(InputStream in) throws IOException {
-    return new GZIPInputStream(new BufferedInputStream(in) {
-      @Override
-      public synchronized int available() throws IOException {
-        mark(1);
-        int next = read();
-        reset();
-        return next < 0 ? 0 : 1;
-      }
-    });
   }
 
   private static String magic(InputStream in) throws IOException {

@@ -48,9 +48,7 @@ public record JavaCommand(List<String> prefix) {
       prefix.add(launcher.get().toString());
     } else {
       prefix.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      if (Runtime.version().feature() >= 24) {
-        prefix.add("--enable-native-access=ALL-UNNAMED");
-      }
+      prefix.add("--enable-native-access=ALL-UNNAMED");
       prefix.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
       Stream.of(System.getProperty(OPTIONS, "").split(" +(?=-)", -1))
           .filter(option -> !option.isEmpty())

@@ -67,11 +67,8 @@ final class RehearsalServers implements AutoCloseable {
     CompletableFuture.allOf(all).orTimeout(2, TimeUnit.MINUTES).join();
   }
 
-  /**
-   * Only one thread may run this at a time. Java 17 crashes while it writes class data if several
-   * have linked the same lambda for one of picocli's interfaces (JDK-8274944).
-   */
-  private synchronized ServerConfig config(int server) {
+  /** Parses the options as {@code server run} does, so that the rehearsal loads its classes. */
+  private ServerConfig config(int server) {
     ServerRunCommand command = new ServerRunCommand();
     new CommandLine(command)
         .registerConverter(Duration.class, Quantities::duration)

@@ -74,7 +74,7 @@ public final class Passwords {
     return first;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // The console is null on Java 17.
+  @SuppressWarnings("SystemConsoleNull") // Since Java 25 it is null again without a terminal.
   private static String typed(String prompt, String advice) {
     Console console = System.console();
     char[] typed = console == null ? null : console.readPassword("%s", prompt);

@@ -6,12 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
-import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobApiMetadata;
-import org.jclouds.ContextBuilder;
-import org.jclouds.blobstore.BlobStoreContext;
+import org.gaul.s3proxy.auth.AuthenticationType;
+import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobStore;
 
 /**
  * An S3 server on loopback, which keeps its objects in a directory. The client finds its
@@ -23,21 +20,14 @@ public final class S3Server {
   private static final String KEY = "test";
   private static final String SECRET = "test-secret";
 
-  private final BlobStoreContext files;
   private final S3Proxy server;
 
   /** Starts the server. */
   public S3Server(Path directory) throws Exception {
     Path objects = Files.createDirectories(directory.resolve("objects"));
     Files.createDirectories(objects.resolve(BUCKET));
-    Properties properties = new Properties();
-    properties.setProperty("jclouds.filesystem.basedir", objects.toString());
-    files = ContextBuilder.newBuilder(new FilesystemNio2BlobApiMetadata())
-        .credentials(KEY, SECRET)
-        .overrides(properties)
-        .build(BlobStoreContext.class);
     server = S3Proxy.builder()
-        .blobStore(files.getBlobStore())
+        .blobStore(new FilesystemNio2BlobStore(objects.toString()))
         .endpoint(URI.create("http://127.0.0.1:0"))
         .awsAuthentication(AuthenticationType.AWS_V4, KEY, SECRET)
         .build();
@@ -81,6 +71,5 @@ public final class S3Server {
 
   public void stop() throws Exception {
     server.stop();
-    files.close();
   }
 }

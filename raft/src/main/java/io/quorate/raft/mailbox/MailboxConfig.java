@@ -6,8 +6,7 @@ package io.quorate.raft.mailbox;
  * @param computeThreads threads for non-blocking stages, 1 or more
  * @param logThreads threads for stages that block on disk I/O, 1 or more; limits how many groups
  *     can share one sync. Has no effect with virtual threads
- * @param virtualLogThreads whether stages that block use virtual threads if the JDK has them (21
- *     and later)
+ * @param virtualLogThreads whether stages that block use virtual threads
  */
 public record MailboxConfig(int computeThreads, int logThreads, boolean virtualLogThreads) {
   public MailboxConfig {

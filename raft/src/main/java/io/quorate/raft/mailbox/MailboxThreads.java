@@ -1,7 +1,5 @@
 package io.quorate.raft.mailbox;
 
-import java.lang.reflect.InvocationTargetException;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +22,9 @@ public final class MailboxThreads {
 
   MailboxThreads(MailboxConfig config) {
     this.compute = new MailboxPool("raft-compute-", config.computeThreads());
-    Optional<Executor> virtual = config.virtualLogThreads() ? virtualThreads() : Optional.empty();
-    this.logging = virtual.orElseGet(() -> MailboxPool.forkJoin("raft-log-", config.logThreads()));
+    this.logging = config.virtualLogThreads()
+        ? Executors.newVirtualThreadPerTaskExecutor()
+        : MailboxPool.forkJoin("raft-log-", config.logThreads());
   }
 
   /** Returns the process's threads and starts them with the configured sizes if necessary. */
@@ -57,18 +56,5 @@ public final class MailboxThreads {
   /** Returns the executor for handlers that block on disk I/O. */
   public Executor log() {
     return logging;
-  }
-
-  /** Uses reflection because the classes are compiled for JDK 17. */
-  static Optional<Executor> virtualThreads() {
-    try {
-      return Optional.of((Executor)
-          Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null));
-    } catch (NoSuchMethodException | IllegalAccessException e) {
-      return Optional.empty();
-    } catch (InvocationTargetException e) {
-      // JDK 19 and 20 have the method only as a preview.
-      return Optional.empty();
-    }
   }
 }
