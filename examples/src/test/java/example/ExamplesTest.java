@@ -1,6 +1,7 @@
 package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.quorate.client.BlockingWatch;
 import io.quorate.client.QuorateClient;
@@ -62,6 +63,23 @@ class ExamplesTest {
     List<Long> numbers = fourAtOnce(new Locking(client)::writeNextReport);
 
     assertEquals(List.of(1L, 2L, 3L, 4L), numbers.stream().sorted().toList());
+  }
+
+  @Test
+  void theUsageOfABucketEqualsItsObjects(QuorateClient client) {
+    ObjectStore store = new ObjectStore(client);
+    for (String name : List.of("docs/a", "photos/1", "photos/2", "photos/3")) {
+      store.put("ada", name, 10);
+    }
+    long version = store.version("ada", "docs/a").orElseThrow();
+    store.put("ada", "docs/a", 15);
+    store.put("adam", "photos/9", 99);
+
+    assertNotEquals(version, store.version("ada", "docs/a").orElseThrow());
+    assertEquals(List.of("photos/2", "photos/3"), store.list("ada", "photos/", "photos/1", 10));
+    assertEquals(1, store.delete("ada", List.of("photos/2", "missing")));
+    assertEquals(3, store.count("ada"));
+    assertEquals(List.of(35L, 35L), List.of(store.usedBytes("ada"), store.audit("ada")));
   }
 
   private static <T> List<T> fourAtOnce(Callable<T> work) throws Exception {

@@ -1,9 +1,11 @@
 package io.quorate.client;
 
 import io.quorate.api.Internal;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.UpdateQueue;
 import io.quorate.model.Bytes;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
@@ -33,5 +35,10 @@ public final class BaseClient {
     return of(client)
         .map(base -> base.updates().enter(client.prefix().concat(key)))
         .orElseGet(() -> new UpdateQueue.Place() {});
+  }
+
+  /** Waits until a watch has started, for at most the request timeout. */
+  public static void awaitStart(KvClient client, CompletableFuture<Long> started) {
+    CallResults.await(of(client).map(base -> base.withinTimeout(started)).orElse(started), false);
   }
 }

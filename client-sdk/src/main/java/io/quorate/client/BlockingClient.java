@@ -115,6 +115,10 @@ public final class BlockingClient {
     return deleteRange(KeyRange.single(key), DeleteOptions.DEFAULT);
   }
 
+  public long deleteAll(Collection<Bytes> keys) {
+    return CallResults.await(BulkDelete.run(client, keys, RequestOptions.INLINE), true);
+  }
+
   public DeleteResult deleteRange(KeyRange range, DeleteOptions options) {
     return execute(new TxnOp.Delete(range, options));
   }
@@ -148,10 +152,7 @@ public final class BlockingClient {
   public BlockingWatch watch(KeyRange range, WatchOptions options) {
     BlockingWatch watch = new BlockingWatch(client, range, options);
     try {
-      CompletableFuture<Long> started = BaseClient.of(client)
-          .map(base -> base.withinTimeout(watch.started()))
-          .orElseGet(watch::started);
-      CallResults.await(started, false);
+      BaseClient.awaitStart(client, watch.started());
       return watch;
     } catch (RuntimeException e) {
       watch.close();

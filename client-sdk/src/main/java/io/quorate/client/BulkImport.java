@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.client.bulk.ExpiringKeys;
 import io.quorate.client.bulk.ImportBatches;
 import io.quorate.client.bulk.ImportEntries;
 import io.quorate.client.bulk.ImportSender;

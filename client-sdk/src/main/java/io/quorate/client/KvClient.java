@@ -191,6 +191,15 @@ public interface KvClient {
   }
 
   /**
+   * Deletes any number of keys, and returns how many of them existed. Not atomic: if only some keys
+   * were deleted, it fails with {@link OutcomeUnknownException}. {@link #transact} deletes keys
+   * atomically.
+   */
+  default CompletableFuture<Long> deleteAll(Collection<Bytes> keys) {
+    return BulkDelete.run(this, keys, RequestOptions.DEFAULT);
+  }
+
+  /**
    * Deletes the keys of a range at one revision. The range may have any size, unless the deleted
    * keys are requested.
    */

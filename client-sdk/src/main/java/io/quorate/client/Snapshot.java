@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,5 +45,15 @@ public final class Snapshot {
   /** Reads a range at this revision page by page. */
   public PageReader pages(KeyRange range, RangeOptions options) {
     return client.pages(range, options.at(revision));
+  }
+
+  /**
+   * Divides a range into adjacent parts that have about equally many keys at this revision. It
+   * reads only counts and a few keys for each part.
+   *
+   * @param parts from 1 to 1,000; the result has fewer only if the range has fewer keys
+   */
+  public CompletableFuture<List<KeyRange>> split(KeyRange range, int parts) {
+    return RangeSplitter.split(this, range, parts);
   }
 }

@@ -89,6 +89,7 @@ class ClosedClientTest {
     calls.put("min", () -> client.min(KEY, 1));
     calls.put("max", () -> client.max(KEY, 1));
     calls.put("append", () -> client.append(KEY, KEY));
+    calls.put("deleteAll", () -> client.deleteAll(List.of(KEY)));
     calls.put("getAll", () -> client.getAll(List.of(KEY)));
     calls.put("get", () -> client.get(KEY));
     calls.put("delete", () -> client.delete(KEY));

@@ -2,6 +2,7 @@ package io.quorate.model;
 
 import com.google.protobuf.CodedOutputStream;
 import io.quorate.api.Internal;
+import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.Request;
 
 /**
@@ -254,12 +255,19 @@ public final class Protocol {
     return switch (request.getBodyCase()) {
       case GET, RANGE, KEY_TIME_TO_LIVE -> 0;
       case PUT -> request.getPut().getSerializedSize();
+      case DELETE_RANGE -> countedBytes(request.getDeleteRange());
       case RESTORE -> request.getRestore().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
       case IMPORT_KEYS -> request.getImportKeys().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
       // What a gateway adds must not make its client's request too large.
       default ->
         request.getSerializedSize() - limitBytes(request) - flowBytes(request) - authBytes(request);
     };
+  }
+
+  /** A single key is sent as both ends of a range. It counts once, as in the put that stored it. */
+  public static int countedBytes(DeleteRangeRequest delete) {
+    KeyRange range = Wire.range(delete.getRange());
+    return range.isSingle() ? range.start().length() : delete.getSerializedSize();
   }
 
   private static int flowBytes(Request request) {

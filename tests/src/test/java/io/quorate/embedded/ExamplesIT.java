@@ -25,7 +25,7 @@ class ExamplesIT {
     assertThat(
             tryArtifacts(directory, "--built", "exec:java", "-Dexec.args=" + cluster.pdAddresses()))
         .contains(
-            "Tests run: 4, Failures: 0, Errors: 0, Skipped: 0",
+            "Tests run: 5, Failures: 0, Errors: 0, Skipped: 0",
             "holds [example/orders/1050, ",
             "changed: PUT example/accounts/zoe=15",
             "report number 1");

@@ -64,7 +64,7 @@ public final class ImportEntries implements AutoCloseable {
   }
 
   /** Passes on the keys with a time to live, in key order. Follows {@link #forEach}. */
-  void forEachExpiring(Consumer<KeyValue> sink) {
+  public void forEachExpiring(Consumer<KeyValue> sink) {
     for (SortCursor<Bytes, Map.Entry<Bytes, Bytes>> entries = sort.all(); entries.hasNext(); ) {
       Optional.of(decode(entries.next())).filter(kv -> kv.ttlMillis() != 0).ifPresent(sink);
     }

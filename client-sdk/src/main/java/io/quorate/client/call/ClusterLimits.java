@@ -4,6 +4,7 @@ import io.quorate.api.Internal;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
 import io.quorate.proto.RefusalCode;
 import java.util.Optional;
@@ -89,6 +90,9 @@ public final class ClusterLimits {
   }
 
   private static int countedBytes(RegionOperation<?> operation) {
+    if (operation instanceof RegionOperation.Delete delete) {
+      return Protocol.countedBytes(delete.body());
+    }
     return operation.kind() == OpKind.GET || operation.kind() == OpKind.RANGE
         ? 0
         : operation.sizeBytes();

@@ -27,6 +27,7 @@ import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.model.TxnValidation;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -185,6 +186,10 @@ public final class RegionClient implements CallOwner {
             .thenCompose(loaded -> plan(range, deadlineNanos));
       }
     }
+    if (pieces.size() > 1 && TxnValidation.isKeyMissing(pieces.getFirst().range())) {
+      // The region before the byte 00 can hold no key, and refuses its own range as the empty key.
+      pieces = pieces.subList(1, pieces.size());
+    }
     return CompletableFuture.completedFuture(pieces);
   }
 
@@ -196,6 +201,9 @@ public final class RegionClient implements CallOwner {
     Piece piece = order == SortOrder.ASCENDING
         ? directory.table().first(range)
         : directory.table().last(range);
+    if (TxnValidation.isKeyMissing(piece.range()) && !piece.range().equals(range)) {
+      return planFirst(KeyRange.of(piece.range().end(), range.end()), order, deadlineNanos);
+    }
     return piece.route() != null
         ? CompletableFuture.completedFuture(piece)
         : bounded(directory.load(piece.range().start()), deadlineNanos)

@@ -6,8 +6,8 @@ import io.quorate.model.KeyRange;
 
 /** Divides a range at the position of a scan in ascending or descending key order. Pure. */
 public final class ScanRanges {
-  /** An empty end would mean "no end". */
-  private static final KeyRange NOTHING = KeyRange.of(Bytes.EMPTY.next(), Bytes.EMPTY.next());
+  /** A range without keys. An empty end would mean "no end". */
+  public static final KeyRange NOTHING = KeyRange.of(Bytes.EMPTY.next(), Bytes.EMPTY.next());
 
   private ScanRanges() {}
 
@@ -21,7 +21,10 @@ public final class ScanRanges {
     if (order == SortOrder.ASCENDING) {
       return part.isUnbounded() ? NOTHING : KeyRange.of(part.end(), range.end());
     }
-    return part.start().isEmpty() ? NOTHING : KeyRange.of(range.start(), part.start());
+    // No key is smaller than the byte 00, and a range that ends there would mean the empty key.
+    return part.start().compareTo(NOTHING.start()) <= 0
+        ? NOTHING
+        : KeyRange.of(range.start(), part.start());
   }
 
   /** Returns the part of the range that a scan has read when it returns one of its keys. */

@@ -3,6 +3,7 @@ package io.quorate.client.transport;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
@@ -92,6 +93,9 @@ final class CertificateChains {
           requireUsable(authority, purpose, now);
           requireIssuerOf(authority, path(candidates, authority, now));
           return;
+        } catch (CertPathBuilderException sameNameOtherKey) {
+          // The failure stays: this authority has not signed the chain.
+          failure.addSuppressed(sameNameOtherKey);
         } catch (GeneralSecurityException | IOException e) {
           failure = e instanceof CertificateException known
               ? known

@@ -11,9 +11,14 @@ import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.UpdateQueue;
+import io.quorate.client.watch.Watch;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
+import io.quorate.model.NumberChange;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,12 +43,29 @@ public final class AsyncTypedView<K, V> {
     return operations.get(key).start(client);
   }
 
+  public CompletableFuture<Optional<Entry<K, V>>> getEntry(K key) {
+    return operations.getEntry(key).start(client);
+  }
+
+  public CompletableFuture<Optional<Duration>> timeToLive(K key) {
+    return operations.timeToLive(key).start(client);
+  }
+
   public CompletableFuture<Map<K, V>> getAll(Collection<K> keys) {
     return operations.getAll(keys).start(client);
   }
 
   public CompletableFuture<Page<K, V>> page(Scan<K> scan) {
-    return scan.on(operations.layout()).start(client);
+    return scan.page(operations.layout()).start(client);
+  }
+
+  public CompletableFuture<Long> count(Scan<K> scan) {
+    return operations.count(scan).start(client);
+  }
+
+  public CompletableFuture<List<Scan<K>>> split(Scan<K> scan, int parts) {
+    return Futures.publish(
+        scan.split(client, operations.layout(), parts), Runnable::run, Futures::cause);
   }
 
   public CompletableFuture<Long> put(K key, V value) {
@@ -107,7 +129,19 @@ public final class AsyncTypedView<K, V> {
   }
 
   public CompletableFuture<Long> add(K key, long delta, NumberOptions options) {
-    return operations.add(key, delta, options).start(client);
+    return operations.change(key, NumberChange.Kind.ADD, delta, options).start(client);
+  }
+
+  public CompletableFuture<Long> min(K key, long number) {
+    return operations
+        .change(key, NumberChange.Kind.MIN, number, NumberOptions.DEFAULT)
+        .start(client);
+  }
+
+  public CompletableFuture<Long> max(K key, long number) {
+    return operations
+        .change(key, NumberChange.Kind.MAX, number, NumberOptions.DEFAULT)
+        .start(client);
   }
 
   public CompletableFuture<K> append(K prefix, V value) {
@@ -116,5 +150,33 @@ public final class AsyncTypedView<K, V> {
 
   public CompletableFuture<Boolean> delete(K key) {
     return operations.delete(key).start(client);
+  }
+
+  public CompletableFuture<Long> deleteAll(Collection<K> keys) {
+    return client.deleteAll(operations.layout().keysOf(keys));
+  }
+
+  public CompletableFuture<Long> deleteRange(Scan<K> scan) {
+    return operations.deleteRange(scan).start(client);
+  }
+
+  /**
+   * Watches the range of a scan. Without a first revision, the watch has the writes that begin
+   * after {@link Watch#started} has completed.
+   */
+  public Watch watch(Scan<K> scan, WatchOptions options, ChangeListener<K, V> listener) {
+    Layout<K, V> layout = operations.layout();
+    return client.watch(scan.read(layout).range(), options, DecodingListener.of(layout, listener));
+  }
+
+  /** Runs a transaction on the keys of this view, see {@link KvClient#transact(Function)}. */
+  public <T> CompletableFuture<Committed<T>> transact(
+      Function<AsyncTypedTransaction<K, V>, CompletableFuture<T>> body) {
+    return client.transact(transaction -> body.apply(in(transaction)));
+  }
+
+  /** Returns this view within a transaction, which may also use other views. */
+  public AsyncTypedTransaction<K, V> in(Transaction transaction) {
+    return new AsyncTypedTransaction<>(transaction, operations.layout());
   }
 }

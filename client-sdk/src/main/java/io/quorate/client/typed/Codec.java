@@ -29,6 +29,14 @@ public interface Codec<T> {
     return KeyRange.prefix(encode(key));
   }
 
+  /**
+   * Returns the range of the encoded keys that continue the last part of this key. It differs from
+   * {@link #startingWith} only for keys of several parts.
+   */
+  default KeyRange withPrefix(T key) {
+    return startingWith(key);
+  }
+
   /** Creates a codec from two functions. */
   static <T> Codec<T> of(Function<? super T, Bytes> encoder, Function<Bytes, ? extends T> decoder) {
     return new Codec<>() {

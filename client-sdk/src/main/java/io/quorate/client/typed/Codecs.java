@@ -58,6 +58,17 @@ public final class Codecs {
     public KeyRange startingWith(Tuple tuple) {
       return new Subspace(tuple.pack()).range();
     }
+
+    @Override
+    public KeyRange withPrefix(Tuple tuple) {
+      Object last = tuple.size() == 0 ? null : tuple.elements().get(tuple.size() - 1);
+      if (!(last instanceof String || last instanceof Bytes)) {
+        throw new IllegalArgumentException(
+            "a prefix must end with a string or with bytes: " + tuple);
+      }
+      // The last byte ends the string.
+      return KeyRange.prefix(tuple.pack().slice(0, tuple.pack().length() - 1));
+    }
   };
 
   private Codecs() {}

@@ -5,6 +5,12 @@ import io.quorate.client.kv.KeyPrefix;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
+import io.quorate.model.SequentialKeys;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
@@ -61,8 +67,46 @@ record Layout<K, V>(KeyRange all, Codec<K> keys, Codec<V> values) {
   }
 
   KeyRange startingWith(K key) {
+    return stored(keys.startingWith(key));
+  }
+
+  KeyRange withPrefix(K key) {
+    return stored(keys.withPrefix(key));
+  }
+
+  private KeyRange stored(KeyRange encoded) {
     warnOfTextOrder();
-    return new KeyPrefix(all.start()).add(keys.startingWith(key)).intersect(all);
+    return new KeyPrefix(all.start()).add(encoded).intersect(all);
+  }
+
+  List<Bytes> keysOf(Collection<K> given) {
+    return given.stream().map(this::key).toList();
+  }
+
+  Map<K, V> valuesOf(Map<Bytes, KeyValue> stored) {
+    Map<K, V> found = new LinkedHashMap<>();
+    stored.values().forEach(kv -> found.put(keyOf(kv), valueOf(kv)));
+    return found;
+  }
+
+  List<Entry<K, V>> entries(List<KeyValue> stored) {
+    return stored.stream().map(this::entry).toList();
+  }
+
+  /** Returns the key of a number. Fails before the write if the view could not read a number. */
+  Bytes keyOfNumber(K key) {
+    Bytes stored = key(key);
+    valueOf(new KeyValue(stored, NumberChange.format(0), 0, 0, 0, 0));
+    return stored;
+  }
+
+  /**
+   * Returns the prefix of sequential keys. Fails before the write if the view could not read them.
+   */
+  Bytes prefixOfSequence(K prefix) {
+    Bytes stored = key(prefix);
+    keyOf(SequentialKeys.of(stored, 1));
+    return stored;
   }
 
   K keyOf(KeyValue kv) {

@@ -2,6 +2,7 @@ package io.quorate.client.typed;
 
 import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.NumberOptions;
 import io.quorate.client.NumberResult;
@@ -15,10 +16,9 @@ import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
-import io.quorate.model.SequentialKeys;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +33,21 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
         new Operation.Get(layout.key(key)), found -> found.map(layout::valueOf));
   }
 
-  TypedOperation<?, Map<K, V>> getAll(Collection<K> keys) {
+  TypedOperation<?, Optional<Entry<K, V>>> getEntry(K key) {
     return new TypedOperation<>(
-        new Operation.GetAll(keys.stream().map(layout::key).toList()), stored -> {
-          Map<K, V> found = new LinkedHashMap<>();
-          stored.values().forEach(kv -> found.put(layout.keyOf(kv), layout.valueOf(kv)));
-          return found;
-        });
+        new Operation.Get(layout.key(key)), found -> found.map(layout::entry));
+  }
+
+  TypedOperation<?, Map<K, V>> getAll(Collection<K> keys) {
+    return new TypedOperation<>(new Operation.GetAll(layout.keysOf(keys)), layout::valuesOf);
+  }
+
+  TypedOperation<?, Optional<Duration>> timeToLive(K key) {
+    return new TypedOperation<>(new Operation.TimeToLive(layout.key(key)), left -> left);
+  }
+
+  TypedOperation<?, Long> count(Scan<K> scan) {
+    return new TypedOperation<>(scan.count(layout), found -> scan.limited(found.count()));
   }
 
   TypedOperation<?, Long> put(K key, V value, PutOptions options) {
@@ -103,22 +111,22 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
     return value;
   }
 
-  TypedOperation<?, Long> add(K key, long delta, NumberOptions options) {
-    // Fail before the write if the view could not read a number.
-    layout.valueOf(new KeyValue(layout.key(key), NumberChange.format(0), 0, 0, 0, 0));
+  TypedOperation<?, Long> change(
+      K key, NumberChange.Kind kind, long number, NumberOptions options) {
     return new TypedOperation<>(
-        new Operation.TimedUpdate(
-            layout.key(key), new NumberChange(NumberChange.Kind.ADD, delta), options),
+        new Operation.TimedUpdate(layout.keyOfNumber(key), new NumberChange(kind, number), options),
         NumberResult::value);
   }
 
   TypedOperation<?, K> append(K prefix, V value) {
-    Bytes start = layout.key(prefix);
-    // Fail before the write if the view could not read the new key.
-    layout.keyOf(SequentialKeys.of(start, 1));
     return new TypedOperation<>(
-        new TxnOp.Append(start, layout.values().encode(value), 0),
+        new TxnOp.Append(layout.prefixOfSequence(prefix), layout.values().encode(value), 0),
         appended -> layout.keyOf(appended.key()));
+  }
+
+  TypedOperation<?, Long> deleteRange(Scan<K> scan) {
+    return new TypedOperation<>(
+        new TxnOp.Delete(scan.deleted(layout), DeleteOptions.DEFAULT), DeleteResult::deleted);
   }
 
   TypedOperation<?, Boolean> delete(K key) {

@@ -2,41 +2,39 @@ package io.quorate.client.typed;
 
 import io.quorate.client.TxnOp;
 import io.quorate.client.txn.BlockingTransaction;
-import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * A {@link TypedView} within one attempt of a transaction. It sees the transaction's own writes.
  */
-public final class TypedTransaction<K, V> {
+public final class TypedTransaction<K, V> extends TypedWriter<K, V> {
   private final BlockingTransaction transaction;
-  private final Layout<K, V> layout;
 
   TypedTransaction(BlockingTransaction transaction, Layout<K, V> layout) {
+    super(transaction, layout);
     this.transaction = transaction;
-    this.layout = layout;
   }
 
   public Optional<V> get(K key) {
     return transaction.get(layout.key(key)).map(layout::valueOf);
   }
 
-  public void put(K key, V value) {
-    transaction.put(layout.key(key), layout.values().encode(value));
+  /** Returns a value with its revision. */
+  public Optional<Entry<K, V>> getEntry(K key) {
+    return transaction.get(layout.key(key)).map(layout::entry);
   }
 
-  public void put(K key, V value, Duration ttl) {
-    transaction.put(layout.key(key), layout.values().encode(value), ttl);
-  }
-
-  public void delete(K key) {
-    transaction.delete(layout.key(key));
+  /** Reads keys together, and returns those that exist in the given order. */
+  public Map<K, V> getAll(Collection<K> keys) {
+    return layout.valuesOf(transaction.getAll(layout.keysOf(keys)));
   }
 
   /** Returns the entries from a key on and before another one. */
   public List<Entry<K, V>> range(K from, K to) {
-    return transaction.range(layout.range(from, to)).stream().map(layout::entry).toList();
+    return scan(Scan.range(from, to));
   }
 
   /** Same as {@link #range(Object, Object)}, for the first entries up to a limit of at least 1. */
@@ -46,9 +44,7 @@ public final class TypedTransaction<K, V> {
 
   /** Returns the entries whose keys start with a text or with the elements of a tuple. */
   public List<Entry<K, V>> startingWith(K key) {
-    return transaction.range(layout.startingWith(key)).stream()
-        .map(layout::entry)
-        .toList();
+    return scan(Scan.startingWith(key));
   }
 
   /** Same as {@link #startingWith(Object)}, for the first entries up to a limit of at least 1. */
@@ -57,16 +53,24 @@ public final class TypedTransaction<K, V> {
   }
 
   /**
-   * Returns the entries of a scan up to its limit, in its order. Changes after the first key beyond
-   * the limit cause no conflict.
+   * Returns the entries of a scan, in its order. If it has a limit, changes after the first key
+   * beyond the limit cause no conflict.
    *
    * @throws IllegalArgumentException if the scan continues at the revision of an earlier page; use
    *     {@link Scan#atNewestRevision}
    */
   public List<Entry<K, V>> scan(Scan<K> scan) {
     TxnOp.Range read = scan.read(layout);
-    return transaction.range(read.range(), read.options()).stream()
-        .map(layout::entry)
-        .toList();
+    return layout.entries(transaction.range(read.range(), read.options()));
+  }
+
+  /** Returns the number of entries of a scan, without reading their values. */
+  public long count(Scan<K> scan) {
+    return scan.limited(transaction.count(scan.read(layout).range()));
+  }
+
+  /** Deletes the entries of a scan without a limit, and returns their number. */
+  public long deleteRange(Scan<K> scan) {
+    return transaction.delete(scan.deleted(layout));
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.client.NumberOptions;
 import io.quorate.client.Operation;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeOptions;
+import io.quorate.client.TxnOp;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.CallerThreadTransaction;
@@ -16,13 +16,13 @@ import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.UpdateQueue;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
-import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
-import io.quorate.client.watch.WatchUpdate;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -93,6 +93,15 @@ public final class TypedView<K, V> {
     return new AsyncTypedView<>(client, operations);
   }
 
+  /**
+   * Returns this view at a revision, such as that of a put or of a page. It only reads, and fails
+   * with the code {@code COMPACTED} once the revision is compacted.
+   */
+  public TypedView<K, V> at(long revision) {
+    return new TypedView<>(
+        new RevisionClient(client, revision), layout.all(), layout.keys(), layout.values());
+  }
+
   /** Returns the client that stores the keys. */
   public KvClient client() {
     return client;
@@ -113,8 +122,23 @@ public final class TypedView<K, V> {
     return layout.key(key);
   }
 
+  /** Returns the stored form of a scan, for operations of the client. */
+  public TxnOp.Range read(Scan<K> scan) {
+    return scan.read(layout);
+  }
+
   public Optional<V> get(K key) {
     return operations.get(key).await(blocking);
+  }
+
+  /** Returns a value with its revision. */
+  public Optional<Entry<K, V>> getEntry(K key) {
+    return operations.getEntry(key).await(blocking);
+  }
+
+  /** Returns the time until a key may be deleted, like {@link KvClient#timeToLive}. */
+  public Optional<Duration> timeToLive(K key) {
+    return operations.timeToLive(key).await(blocking);
   }
 
   /** Reads keys at one revision. Returns those that exist, in the given order. */
@@ -202,7 +226,21 @@ public final class TypedView<K, V> {
 
   /** Same, with options for the deadline of the key. */
   public long add(K key, long delta, NumberOptions options) {
-    return operations.add(key, delta, options).await(blocking);
+    return operations.change(key, NumberChange.Kind.ADD, delta, options).await(blocking);
+  }
+
+  /** Lowers a number to at most the given one, like {@link #add}, and returns the result. */
+  public long min(K key, long number) {
+    return operations
+        .change(key, NumberChange.Kind.MIN, number, NumberOptions.DEFAULT)
+        .await(blocking);
+  }
+
+  /** Raises a number to at least the given one, like {@link #add}, and returns the result. */
+  public long max(K key, long number) {
+    return operations
+        .change(key, NumberChange.Kind.MAX, number, NumberOptions.DEFAULT)
+        .await(blocking);
   }
 
   /**
@@ -220,9 +258,26 @@ public final class TypedView<K, V> {
     return operations.delete(key).await(blocking);
   }
 
-  /** Returns all entries in key order, at one revision. The stream reads them page by page. */
+  /** Deletes keys like {@link KvClient#deleteAll}: not atomically. Returns how many existed. */
+  public long deleteAll(Collection<K> keys) {
+    return blocking.deleteAll(layout.keysOf(keys));
+  }
+
+  /** Deletes the entries of a scan without a limit at one revision, and returns their number. */
+  public long deleteRange(Scan<K> scan) {
+    return operations.deleteRange(scan).await(blocking);
+  }
+
+  /** Returns the entries of a scan, at one revision. The stream reads them page by page. */
+  public Stream<Entry<K, V>> scan(Scan<K> scan) {
+    TxnOp.Range read = scan.read(layout);
+    Iterable<KeyValue> kvs = () -> blocking.iterate(read.range(), read.options());
+    return StreamSupport.stream(kvs.spliterator(), /* parallel= */ false).map(layout::entry);
+  }
+
+  /** Same as {@code scan(Scan.all())}. */
   public Stream<Entry<K, V>> all() {
-    return stream(layout.inOrder());
+    return scan(Scan.all());
   }
 
   /**
@@ -232,27 +287,38 @@ public final class TypedView<K, V> {
    *     differ in length
    */
   public Stream<Entry<K, V>> range(K from, K to) {
-    return stream(layout.range(from, to));
+    return scan(Scan.range(from, to));
   }
 
   /** Same as {@link #all}, for the keys that start with a text or with the elements of a tuple. */
   public Stream<Entry<K, V>> startingWith(K key) {
-    return stream(layout.startingWith(key));
+    return scan(Scan.startingWith(key));
   }
 
   /** Reads one page of entries, in ascending or descending order. */
   public Page<K, V> page(Scan<K> scan) {
-    return scan.on(layout).await(blocking);
+    return scan.page(layout).await(blocking);
   }
 
-  private Stream<Entry<K, V>> stream(KeyRange range) {
-    Iterable<KeyValue> kvs = () -> blocking.iterate(range, RangeOptions.DEFAULT);
-    return StreamSupport.stream(kvs.spliterator(), /* parallel= */ false).map(layout::entry);
+  /** Returns the number of entries of a scan, without reading them. */
+  public long count(Scan<K> scan) {
+    return operations.count(scan).await(blocking);
+  }
+
+  /**
+   * Divides a scan into parts with about equally many entries, for parallel readers. All parts read
+   * at one revision, and each has the limit of the scan.
+   *
+   * @param parts from 1 to 1,000; the result has fewer only if the scan has fewer entries
+   */
+  public List<Scan<K>> split(Scan<K> scan, int parts) {
+    return CallResults.await(async().split(scan, parts), false);
   }
 
   /**
    * Passes the changes of all keys to a listener, in revision order, on the client's callback
-   * threads. If the watch fails or a listener throws, it ends and {@link Watch#done} has the cause.
+   * threads. It returns when the watch has every later change. If the watch fails or a listener
+   * throws, it ends and {@link Watch#done} has the cause.
    *
    * @param undecodable receives each event that a codec cannot decode, with the cause; the watch
    *     continues
@@ -261,10 +327,9 @@ public final class TypedView<K, V> {
       WatchOptions options,
       Consumer<Change<K, V>> listener,
       BiConsumer<WatchEvent, RuntimeException> undecodable) {
-    return client.watch(
-        layout.all(),
-        options,
-        update -> update.events().forEach(event -> deliver(event, listener, undecodable)));
+    return started(
+        client.watch(layout.all(), options, new DecodingListener<>(layout, listener, undecodable)),
+        options);
   }
 
   /**
@@ -291,33 +356,26 @@ public final class TypedView<K, V> {
    * the end of the watch.
    */
   public Watch watch(WatchOptions options, ChangeListener<K, V> listener) {
-    return client.watch(layout.all(), options, new WatchListener() {
-      @Override
-      public void onUpdate(WatchUpdate update) {
-        update
-            .events()
-            .forEach(event -> deliver(event, listener::onChange, listener::onUndecodable));
-      }
-
-      @Override
-      public void onEnd(Throwable cause) {
-        listener.onEnd(cause);
-      }
-    });
+    return started(
+        client.watch(layout.all(), options, DecodingListener.of(layout, listener)), options);
   }
 
-  private void deliver(
-      WatchEvent event,
-      Consumer<Change<K, V>> listener,
-      BiConsumer<WatchEvent, RuntimeException> undecodable) {
-    Change<K, V> change;
+  /** Same as {@link #watch(WatchOptions, ChangeListener)}, for the range of a scan. */
+  public Watch watch(Scan<K> scan, WatchOptions options, ChangeListener<K, V> listener) {
+    return started(async().watch(scan, options, listener), options);
+  }
+
+  /** A watch with a first revision misses nothing, whenever it starts. */
+  private Watch started(Watch watch, WatchOptions options) {
     try {
-      change = layout.change(event);
+      if (options.start() == 0) {
+        BaseClient.awaitStart(client, watch.started());
+      }
+      return watch;
     } catch (RuntimeException e) {
-      undecodable.accept(event, e);
-      return;
+      watch.close();
+      throw e;
     }
-    listener.accept(change);
   }
 
   /** Runs a transaction on the keys of this view, see {@link BlockingClient#transact(Function)}. */

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.ClientConfig;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.assertj.core.api.Assertions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CallbackPoolTest {
@@ -56,14 +58,36 @@ class CallbackPoolTest {
   }
 
   @Test
-  void taskThatThrowsARejectionRunsOnce() {
-    AtomicInteger runs = new AtomicInteger();
-    CallbackPool inPlace = CallbackPool.of(CONFIG.withCallbackExecutor(Runnable::run));
-    Assertions.assertThatThrownBy(() -> inPlace.execute(() -> {
-          runs.incrementAndGet();
-          throw new RejectedExecutionException("of the task's own");
-        }))
-        .isInstanceOf(RejectedExecutionException.class);
-    assertThat(runs).hasValue(1);
+  void executorThatRunsTasksInPlaceNeverGetsTheCallingThread() throws Exception {
+    try (CallbackPool pool = CallbackPool.of(CONFIG.withCallbackExecutor(Runnable::run))) {
+      CompletableFuture<Thread> thread = new CompletableFuture<>();
+      pool.execute(() -> thread.complete(Thread.currentThread()));
+
+      assertThat(thread.get(20, TimeUnit.SECONDS)).isNotSameAs(Thread.currentThread());
+    }
+  }
+
+  @Test
+  void callbacksThatWaitForLaterOnesEndWithOneThread() throws Exception {
+    ExecutorService one = Executors.newSingleThreadExecutor();
+    ClientConfig config = ClientConfig.builder("127.0.0.1:1")
+        .requestTimeout(Duration.ofSeconds(1))
+        .callbackExecutor(one)
+        .build();
+    try (CallbackPool pool = CallbackPool.of(config)) {
+      CountDownLatch last = new CountDownLatch(1);
+      List<FutureTask<Boolean>> earlier = Stream.generate(
+              () -> new FutureTask<>(() -> last.await(60, TimeUnit.SECONDS)))
+          .limit(20)
+          .toList();
+      earlier.forEach(pool::execute);
+      pool.execute(last::countDown);
+
+      for (FutureTask<Boolean> callback : earlier) {
+        assertThat(callback.get()).isTrue();
+      }
+    } finally {
+      one.shutdownNow();
+    }
   }
 }

@@ -82,7 +82,7 @@ class ScanTest {
     cluster.split("v/g");
     assertThat(pagesAfter(UP, up)).containsExactly("de", "fg", "h");
     assertThat(pagesAfter(DOWN, down)).containsExactly("fe", "dc", "b");
-    assertThat(keys(view.page(UP.after(up).atNewestRevision()).entries())).isEqualTo("ef");
+    assertThat(keys(view.page(UP.after(up)).entries())).isEqualTo("ef");
   }
 
   private List<String> pagesAfter(Scan<String> scan, String first) {
@@ -91,7 +91,7 @@ class ScanTest {
       Optional<String> token = Optional.of(first);
       while (token.isPresent()) {
         assertThat(token.get()).matches("[\\w-]+");
-        Page<String, String> page = view(other).page(scan.after(token.get()));
+        Page<String, String> page = view(other).page(scan.after(token.get()).atTokenRevision());
         pages.add(keys(page.entries()));
         token = page.nextToken();
       }
@@ -146,7 +146,7 @@ class ScanTest {
 
   @Test
   void anUnreadableRevisionIsExplained() {
-    Scan<String> second = UP.after(token(UP));
+    Scan<String> second = UP.after(token(UP)).atTokenRevision();
     assertThatThrownBy(
             () -> refusing(RefusalCode.COMPACTED).async().page(second).join())
         .cause()

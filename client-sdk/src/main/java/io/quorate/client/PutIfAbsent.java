@@ -1,17 +1,17 @@
-package io.quorate.client.bulk;
+package io.quorate.client;
 
-import io.quorate.client.Compare;
-import io.quorate.client.KvClient;
-import io.quorate.client.PutOptions;
-import io.quorate.client.RefusedException;
-import io.quorate.client.TxnOp;
-import io.quorate.client.TxnResult;
+import io.quorate.api.Internal;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates a key unless it exists, also with the largest value that a put accepts. Stateless. */
+/**
+ * Creates a key unless it exists, also with the largest value that a put accepts. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class PutIfAbsent {
   private PutIfAbsent() {}
 

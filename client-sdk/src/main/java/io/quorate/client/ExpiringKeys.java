@@ -1,8 +1,6 @@
-package io.quorate.client.bulk;
+package io.quorate.client;
 
-import io.quorate.client.BulkImport;
-import io.quorate.client.KeyValue;
-import io.quorate.client.KvClient;
+import io.quorate.client.bulk.ImportEntries;
 import io.quorate.model.Batcher;
 import io.quorate.model.Bytes;
 import java.util.Collections;
@@ -19,7 +17,7 @@ import java.util.stream.IntStream;
  * Writes the keys of an import that have a time to live. They need puts, since a batch has only
  * keys and values. Not thread-safe. Blocks.
  */
-public final class ExpiringKeys {
+final class ExpiringKeys {
   private static final int KEYS_AT_ONCE = 256;
   private static final int BYTES_AT_ONCE = 1 << 20;
 
@@ -28,7 +26,7 @@ public final class ExpiringKeys {
   private boolean mayHaveWritten;
   private long skipped;
 
-  public ExpiringKeys(KvClient client, ImportEntries entries) {
+  ExpiringKeys(KvClient client, ImportEntries entries) {
     this.client = client;
     this.entries = entries;
   }
@@ -41,7 +39,7 @@ public final class ExpiringKeys {
   }
 
   /** Passes on the keys that exist with another value. */
-  public void findDifferent(Consumer<Set<Bytes>> different) {
+  void findDifferent(Consumer<Set<Bytes>> different) {
     forEachBatch(batch -> different.accept(different(batch)));
   }
 
@@ -55,7 +53,7 @@ public final class ExpiringKeys {
   }
 
   /** Writes the keys. One that exists with the same value stays as it is. */
-  public void write(BulkImport.Existing existing, IntConsumer written) {
+  void write(BulkImport.Existing existing, IntConsumer written) {
     forEachBatch(batch -> {
       mayHaveWritten = true;
       List<CompletableFuture<Boolean>> puts = batch.stream()
@@ -83,11 +81,11 @@ public final class ExpiringKeys {
     });
   }
 
-  public boolean mayHaveWritten() {
+  boolean mayHaveWritten() {
     return mayHaveWritten;
   }
 
-  public long skipped() {
+  long skipped() {
     return skipped;
   }
 }
