@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,9 +27,13 @@ public final class CompactCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "REV",
-      defaultValue = "0",
-      description = "The oldest revision that remains readable. Default: the newest.")
-  private long revision;
+      description = "The oldest revision that remains readable.")
+  private @Nullable Long revision;
+
+  @Option(
+      names = "--all-history",
+      description = "Compact up to the newest revision, in place of REV.")
+  private boolean all;
 
   @Option(
       names = "--physical",
@@ -50,9 +55,13 @@ public final class CompactCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    Long given = revision;
+    if (all == (given != null) || (given != null && given < 1)) {
+      throw new IllegalArgumentException("give either a revision above 0 or --all-history");
+    }
     return cluster.withClient(client -> {
       long newest = client.snapshot().join().revision();
-      long to = revision == 0 ? newest : revision;
+      long to = given == null ? newest : given;
       if (physical) {
         compactAndRemove(client, to);
       } else {

@@ -26,6 +26,11 @@ public final class DelCommand implements Callable<Integer> {
   @Option(names = "--prev", description = "Also print the deleted keys and values.")
   private boolean previous;
 
+  @Option(
+      names = "--all-keys",
+      description = "Delete all keys. Without it, an empty prefix is refused.")
+  private boolean allKeys;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -35,7 +40,7 @@ public final class DelCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     DeleteOptions options = previous ? DeleteOptions.DEFAULT.withPrevious() : DeleteOptions.DEFAULT;
-    KeyRange range = keys.range(cluster, false);
+    KeyRange range = keys.toDelete(cluster, allKeys);
     return cluster.withClient(client -> {
       DeleteResult result = client.deleteRange(range, options).join();
       Map<String, Object> json = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.option.Deletions;
 import io.quorate.cli.text.Quantities;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
@@ -118,25 +119,42 @@ final class TxnText {
   private static TxnOp action(String text) {
     List<Bytes> words = new ArrayList<>(ShellTokenizer.of(text));
     String verb = words.isEmpty() ? "" : words.remove(0).toUtf8().toLowerCase(Locale.ROOT);
-    long limit = takeLimit(words, text);
-    boolean prefix = words.remove(Bytes.utf8("--prefix"));
-    Optional<TxnOp> write = prefix || limit != 0 ? Optional.empty() : write(verb, words, text);
-    if (write.isPresent()) {
-      return write.get();
+    return (verb.equals("get") || verb.equals("del")
+            ? select(verb.equals("get"), words, text)
+            : write(verb, words, text))
+        .orElseThrow(
+            () -> new IllegalArgumentException(
+                "'" + text
+                    + "' is not an action: use put KEY VALUE [--ttl TIME | --keep-deadline], add, min or max KEY NUMBER, append PREFIX VALUE [--ttl TIME],"
+                    + " get KEY [END] [--prefix] [--limit N] or del KEY [END] [--prefix]. Put -- before a key of get or del that begins with -"));
+  }
+
+  /** Parses a read or a deletion; empty if a word looks like an option and is none. */
+  private static Optional<TxnOp> select(boolean read, List<Bytes> words, String text) {
+    int separator = words.indexOf(Bytes.utf8("--"));
+    List<Bytes> keys = new ArrayList<>(separator < 0 ? words : words.subList(0, separator));
+    long limit = read ? takeLimit(keys, text) : 0;
+    boolean prefix = keys.remove(Bytes.utf8("--prefix"));
+    boolean allKeys = !read && keys.remove(Bytes.utf8("--all-keys"));
+    if (keys.stream().anyMatch(word -> word.length() > 1 && word.startsWith(Bytes.utf8("-")))) {
+      return Optional.empty();
     }
-    boolean read = verb.equals("get");
-    if ((read || (verb.equals("del") && limit == 0))
-        && (words.size() == 1 || (words.size() == 2 && !prefix))) {
-      KeyRange range = words.size() == 2
-          ? KeyRange.of(words.get(0), words.get(1))
-          : prefix ? KeyRange.prefix(words.get(0)) : KeyRange.single(words.get(0));
-      return read
-          ? TxnOp.range(range, RangeOptions.DEFAULT.withLimit(limit))
-          : TxnOp.delete(range, DeleteOptions.DEFAULT);
+    keys.addAll(separator < 0 ? List.of() : words.subList(separator + 1, words.size()));
+    if (keys.size() > (prefix ? 1 : 2) || (keys.isEmpty() && !allKeys)) {
+      return Optional.empty();
     }
-    throw new IllegalArgumentException("'" + text
-        + "' is not an action: use put KEY VALUE [--ttl TIME], add, min or max KEY NUMBER, append PREFIX VALUE [--ttl TIME],"
-        + " get KEY [END] [--prefix] [--limit N] or del KEY [END] [--prefix]");
+    // As in etcdctl, an empty end selects one key.
+    KeyRange range = keys.isEmpty()
+        ? KeyRange.ALL
+        : prefix
+            ? KeyRange.prefix(keys.get(0))
+            : keys.size() == 1 || keys.get(1).isEmpty()
+                ? KeyRange.single(keys.get(0))
+                : KeyRange.of(keys.get(0), keys.get(1));
+    return Optional.of(
+        read
+            ? TxnOp.range(range, RangeOptions.DEFAULT.withLimit(limit))
+            : TxnOp.delete(Deletions.confirmed(range, allKeys), DeleteOptions.DEFAULT));
   }
 
   /** Parses an action that writes one key; empty if the words are none. */
@@ -144,11 +162,15 @@ final class TxnText {
     boolean expires = words.size() == 4
         && words.get(2).equals(Bytes.utf8("--ttl"))
         && Set.of("put", "append").contains(verb);
-    if (words.size() != 2 && !expires) {
+    boolean keeps = verb.equals("put")
+        && words.size() == 3
+        && words.get(2).equals(Bytes.utf8("--keep-deadline"));
+    if (words.size() != 2 && !expires && !keeps) {
       return Optional.empty();
     }
-    PutOptions options =
-        expires ? PutOptions.DEFAULT.withTtl(duration(words.get(3))) : PutOptions.DEFAULT;
+    PutOptions options = expires
+        ? PutOptions.DEFAULT.withTtl(duration(words.get(3)))
+        : keeps ? PutOptions.DEFAULT.keepingDeadline() : PutOptions.DEFAULT;
     Bytes key = words.get(0);
     return switch (verb) {
       case "put" -> Optional.of(TxnOp.put(key, words.get(1), options));

@@ -35,15 +35,15 @@ public final class RangeOfKeys {
   public KeyRange range(ClientOptions cluster, boolean everything) {
     if (start == null) {
       if (!everything) {
-        throw new IllegalArgumentException(
-            "no key given: set KEY or a range; --prefix \"\" means all keys");
+        throw new IllegalArgumentException("no key given: set KEY or a range");
       }
       return KeyRange.ALL;
     }
     if ((end != null ? 1 : 0) + (prefix ? 1 : 0) + (fromKey ? 1 : 0) > 1) {
       throw new IllegalArgumentException("END, --prefix and --from-key cannot be used together");
     }
-    if (end != null) {
+    // As in etcdctl, an empty END selects one key.
+    if (end != null && !end.isEmpty()) {
       KeyRange range = KeyRange.of(cluster.bytes(start), cluster.bytes(end));
       if (range.isEmpty()) {
         throw new IllegalArgumentException(
@@ -57,5 +57,14 @@ public final class RangeOfKeys {
     return fromKey
         ? KeyRange.of(cluster.bytes(start), KeyRange.ALL.end())
         : KeyRange.single(cluster.bytes(start));
+  }
+
+  /**
+   * Returns the keys to delete.
+   *
+   * @param allKeys whether the user has asked for the deletion of all keys
+   */
+  public KeyRange toDelete(ClientOptions cluster, boolean allKeys) {
+    return Deletions.confirmed(range(cluster, allKeys), allKeys);
   }
 }

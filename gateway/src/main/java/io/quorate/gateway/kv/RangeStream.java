@@ -1,6 +1,7 @@
 package io.quorate.gateway.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -12,7 +13,7 @@ import io.quorate.gateway.call.StreamMemory;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RangeStreamResponse;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -78,30 +79,36 @@ final class RangeStream {
     Futures.onComplete(pages.next(), (page, failure) -> {
       if (failure != null) {
         fail(failure);
-      } else if (page.isPresent()) {
-        send(page);
+      } else if (page.filter(RangeResult::more).isPresent()) {
+        send(page.get());
       } else {
-        finish();
+        finish(page.map(RangeResult::kvs).orElse(List.of()));
       }
     });
   }
 
-  private void send(Optional<RangeResult> page) {
-    headers.returned().changed(keys, pages.revision());
+  private RangeResponse.Builder part(List<KeyValue> kvs) {
     RangeResponse.Builder part = RangeResponse.newBuilder();
-    page.orElseThrow().kvs().forEach(kv -> part.addKvs(KvResponses.keyValue(kv)));
-    sent += part.getKvsCount();
-    call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
+    kvs.forEach(kv -> part.addKvs(KvResponses.keyValue(kv)));
+    sent += kvs.size();
+    return part;
+  }
+
+  private void send(RangeResult page) {
+    headers.returned().changed(keys, pages.revision());
+    call.onNext(
+        RangeStreamResponse.newBuilder().setRangeResponse(part(page.kvs())).build());
     memory.sent();
     busy.set(false);
     step();
   }
 
   /**
-   * Sends the header, the count and the {@code more} flag as the last message, all at the same
-   * revision.
+   * Sends the last keys with the header, the count and the {@code more} flag, all at the same
+   * revision. Kubernetes reads no message after the one that fills its page.
    */
-  private void finish() {
+  private void finish(List<KeyValue> kvs) {
+    RangeResponse.Builder part = part(kvs);
     RangeOptions count = RangeOptions.DEFAULT.at(pages.revision()).withCountOnly();
     Futures.onComplete(
         client
@@ -109,8 +116,7 @@ final class RangeStream {
             .thenCombine(client.placement().oracle().current(), (counted, now) -> {
               long header = options.revision() == 0 ? pages.revision() : now.revision();
               headers.returned().changed(keys, pages.revision());
-              return RangeResponse.newBuilder()
-                  .setHeader(headers.at(header))
+              return part.setHeader(headers.at(header))
                   .setCount(counted.count())
                   .setMore(options.limit() > 0 && counted.count() > sent)
                   .build();
