@@ -11,18 +11,17 @@ import java.util.Arrays;
  */
 @Internal
 public final class Borders {
-  /** Keys up to this length stay as they are. */
+  /** The borders of a range up to this length stay as they are. */
   public static final int SHORT_BYTES = 128;
 
   private Borders() {}
 
   /**
-   * Returns a short key that is above {@code before} and not above {@code key}. It is longer than
-   * {@link #SHORT_BYTES} only if the two keys have that much in common.
+   * Returns the shortest prefix of {@code key} that is above {@code before}. Every user learns the
+   * borders of regions for its routing, so they reveal no more of a key than they must.
    */
   public static Bytes between(Bytes before, Bytes key) {
-    int common = Arrays.mismatch(before.unsafeArray(), key.unsafeArray());
-    return cut(key, Math.max(SHORT_BYTES, common + 1));
+    return cut(key, Arrays.mismatch(before.unsafeArray(), key.unsafeArray()) + 1);
   }
 
   /** Returns a range with short borders that contains the given one. */

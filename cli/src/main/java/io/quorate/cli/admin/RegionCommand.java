@@ -5,11 +5,11 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.client.placement.RegionListing;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreNames;
 import io.quorate.proto.CheckRegionsResponse;
+import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.OperatorStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,25 +53,25 @@ public final class RegionCommand implements Runnable {
       @Mixin ClientOptions cluster,
       @Mixin Output output,
       @Parameters(paramLabel = "REGION", description = "Region id.") long id) {
-    record Shown(RegionListing listing, List<OperatorStatus> operators, StoreNames names) {}
+    record Shown(List<LocatedRegion> listing, List<OperatorStatus> operators, StoreNames names) {}
     Shown shown = cluster.withPlacement(pd -> new Shown(
-        pd.lookup(new RegionId(id)).join(),
+        pd.lookupMessage(new RegionId(id)).join().getRegionsList(),
         pd.admin().listOperators(0).join().stream()
             .filter(operator -> operator.getRegionId() == id)
             .toList(),
         StoreArguments.names(pd)));
-    if (shown.listing().regions().isEmpty()) {
+    if (shown.listing().isEmpty()) {
       output.print(Map.of(), out -> out.println("region " + id + " is unknown"));
       return ExitCode.NO;
     }
-    Located region = shown.listing().regions().get(0);
+    Located region = Located.of(shown.listing().get(0));
     RegionTable table = new RegionTable(cluster, List.of(region));
     Map<String, Object> json = table.json(region);
     json.put(
         "operators",
         shown.operators().stream().map(OperatorStatus::getStepsList).toList());
     output.print(json, out -> {
-      table.print(out, List.of(region), shown.names());
+      table.print(out, shown.listing(), shown.names());
       if (!region.down().isEmpty() || !region.pending().isEmpty()) {
         out.println("replicas down: " + region.down() + ", behind: " + region.pending());
       }

@@ -6,6 +6,7 @@ import io.quorate.cli.option.Output;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.model.StoreNames;
+import io.quorate.proto.LocatedRegion;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,10 +25,12 @@ final class RegionListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    record Listed(List<Located> regions, StoreNames names) {}
-    Listed listed = cluster.withPlacement(pd -> new Listed(all(pd), StoreArguments.names(pd)));
-    List<Located> regions = listed.regions();
-    RegionTable table = new RegionTable(cluster, regions);
+    record Listed(List<LocatedRegion> regions, StoreNames names) {}
+    Listed listed = cluster.withPlacement(
+        pd -> new Listed(pd.listAllRegionMessages().join(), StoreArguments.names(pd)));
+    List<LocatedRegion> regions = listed.regions();
+    RegionTable table =
+        new RegionTable(cluster, regions.stream().map(Located::of).toList());
     output.print(
         regions.stream().map(table::json).toList(),
         out -> table.print(out, regions, listed.names()));

@@ -8,6 +8,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreNames;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceStatus;
 import java.io.PrintWriter;
@@ -39,25 +40,28 @@ final class RegionTable {
         : Map.of();
   }
 
-  void print(PrintWriter out, List<Located> regions, StoreNames names) {
+  void print(PrintWriter out, List<LocatedRegion> regions, StoreNames names) {
     Table table = new Table("%-8s %-7s %-7s %-10s %-22s %s")
         .row("region", "epoch", "leader", Table.text("bytes", "size"), "replicas", "keys")
         .last("servers");
-    regions.forEach(each -> table
-        .row(
-            each.region().id(),
-            each.region().epoch(),
-            each.leader()
-                .filter(peer -> each.isLed())
-                .map(peer -> "s" + peer.store())
-                .orElse("-"),
-            Table.bytes(each.approximateBytes()),
-            each.region().peers().stream().map(Peer::toString).collect(Collectors.joining(" ")),
-            keys(each.region().range())
-                + (each.isReadOnly() ? " read-only: a store is out of disk space" : ""))
-        .last(names.legendOf(each.region().peers().stream()
-            .map(peer -> "s" + peer.store())
-            .collect(Collectors.joining(" ")))));
+    for (LocatedRegion message : regions) {
+      Located each = Located.of(message);
+      table
+          .row(
+              each.region().id(),
+              each.region().epoch(),
+              each.leader()
+                  .filter(peer -> each.isLed())
+                  .map(peer -> "s" + peer.store())
+                  .orElse("-"),
+              message.getRestricted() ? "-" : Table.bytes(each.approximateBytes()),
+              each.region().peers().stream().map(Peer::toString).collect(Collectors.joining(" ")),
+              keys(each.region().range(), message)
+                  + (each.isReadOnly() ? " read-only: a store is out of disk space" : ""))
+          .last(names.legendOf(each.region().peers().stream()
+              .map(peer -> "s" + peer.store())
+              .collect(Collectors.joining(" "))));
+    }
     table.print(out);
   }
 
@@ -88,7 +92,7 @@ final class RegionTable {
   }
 
   /** Returns the keys as their namespace sees them, after its name unless it is the default. */
-  private String keys(KeyRange range) {
+  private String keys(KeyRange range, LocatedRegion message) {
     int namespace = NamespaceKeys.of(range);
     if (NamespaceKeys.isUnused(range)) {
       return "reserved for new namespaces";
@@ -99,11 +103,16 @@ final class RegionTable {
     int prefix = NamespaceKeys.prefix(namespace).length();
     boolean last = range.isUnbounded() || NamespaceKeys.ofKey(range.end()) != namespace;
     return (namespace == NamespaceKeys.DEFAULT ? "" : namespaces.get(namespace) + ": ") + "["
-        + text(range.start(), prefix) + ", " + (last ? "∞" : text(range.end(), prefix)) + ")";
+        + (message.getStartHidden() ? "…" : text(range.start(), prefix)) + ", "
+        + (last ? "∞" : message.getEndHidden() ? "…" : text(range.end(), prefix)) + ")";
   }
 
   private String text(Bytes stored, int prefix) {
     return cluster.text(stored.slice(prefix, stored.length()));
+  }
+
+  Map<String, Object> json(LocatedRegion message) {
+    return RegionJson.withinRights(json(Located.of(message)), message);
   }
 
   Map<String, Object> json(Located located) {

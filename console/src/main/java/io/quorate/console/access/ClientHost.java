@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.transport.TlsConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -77,6 +78,13 @@ public final class ClientHost implements AutoCloseable {
   public ClientHost(ClientConfig config, LongSupplier nanoTime) {
     this.config = config;
     this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Returns whether the cluster may take a client without a login for a user, by its certificate.
+   */
+  public boolean hasCertificate() {
+    return config.transport().tls().flatMap(TlsConfig::identity).isPresent();
   }
 
   /** Returns the user's client. */

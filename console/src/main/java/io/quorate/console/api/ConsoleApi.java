@@ -71,6 +71,10 @@ public final class ConsoleApi implements ApiHandler {
     this.routes = List.of(
         open("GET", "/session", (request, client) -> sessions.show(login(request), client)),
         open("POST", "/login", sessions::logIn),
+        open("POST", "/logout", (request, client) -> {
+          token(request).ifPresent(tokens::revoke);
+          return Map.of();
+        }),
         route("GET", "/overview", (request, client) -> overview.show(client)),
         route("GET", "/stores", overview::stores),
         route("GET", "/stores/{store}", overview::store),
@@ -153,6 +157,13 @@ public final class ConsoleApi implements ApiHandler {
       return ApiErrors.error(401, "login_required", "log in again: the session has ended");
     }
     try (ClientHost.Use use = clients.use(login)) {
+      if (login.isEmpty()
+          && !route.open()
+          && clients.hasCertificate()
+          && SessionService.isEnabled(use.client())) {
+        return ApiErrors.error(
+            401, "login_required", "log in: the cluster requires authentication");
+      }
       return ApiResponse.ok(route.endpoint().respond(request, use.client()));
     } catch (RuntimeException e) {
       return ApiErrors.of(e);
@@ -160,8 +171,12 @@ public final class ConsoleApi implements ApiHandler {
   }
 
   private Optional<Login> login(ApiRequest request) {
-    return request.authorization().startsWith(BEARER)
-        ? tokens.read(request.authorization().substring(BEARER.length()))
-        : Optional.empty();
+    return token(request).flatMap(tokens::read);
+  }
+
+  private static Optional<String> token(ApiRequest request) {
+    return Optional.of(request.authorization())
+        .filter(header -> header.startsWith(BEARER))
+        .map(header -> header.substring(BEARER.length()));
   }
 }

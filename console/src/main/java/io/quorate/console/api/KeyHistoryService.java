@@ -33,7 +33,7 @@ final class KeyHistoryService {
     int limit = (int) Math.max(1, Math.min(VERSIONS_MAX, request.number("limit", VERSIONS)));
     OracleState now = client.placement().oracle().current().join();
     List<Map<String, Object>> versions = new ArrayList<>();
-    long upTo = now.revision();
+    long upTo = Math.min(now.revision(), request.number("before", Long.MAX_VALUE) - 1);
     boolean more = true;
     while (more && versions.size() < limit) {
       Optional<KeyValue> kv =
@@ -42,7 +42,8 @@ final class KeyHistoryService {
       more = kv.isPresent() && kv.get().version() > 1;
       upTo = kv.map(found -> found.modRevision() - 1).orElse(upTo);
     }
-    boolean complete = !more;
+    // A full page may end with the creation of the key, before which it had other versions.
+    boolean complete = !more && (versions.size() < limit || upTo <= now.compacted());
     if (complete && versions.size() < limit && upTo > now.compacted()) {
       complete = addOlder(client, key, now.compacted() + 1, upTo, limit, versions);
     }

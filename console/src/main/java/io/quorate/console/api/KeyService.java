@@ -96,7 +96,7 @@ final class KeyService {
     Bytes key = request.key("key");
     Bytes value = request.bytes("value").orElse(Bytes.EMPTY);
     PutOptions options = request.flag("keep_lease")
-        ? PutOptions.DEFAULT.ignoringLease()
+        ? PutOptions.DEFAULT.keepingDeadline()
         : PutOptions.DEFAULT.withLease(lease(request));
     return write(request, client, key, TxnOp.put(key, value, options));
   }

@@ -2,6 +2,9 @@ package io.quorate.console.api;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.client.lease.LeaseStatus;
 import io.quorate.console.http.ApiRequest;
@@ -9,8 +12,6 @@ import io.quorate.console.keys.WaitQueues;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,29 +23,44 @@ final class LeaseService {
   private static final int LEASES = 200;
   private static final int LEASES_MAX = 1_000;
   private static final int KEYS_SHOWN = 20;
-  private static final int CANDIDATES_MAX = 1_000;
+  private static final int NAMES_MAX = 1_000;
+
+  /** Keys that are read under the name of one lock. */
+  private static final int QUEUE_KEYS_MAX = 10_000;
+
   private static final int LOCKS = 200;
   private static final int LOCKS_MAX = 1_000;
 
-  /** The first leases by id, with what is left of them. */
+  /** A page of the leases by id, with what is left of them. */
   Object list(ApiRequest request, QuorateClient client) {
-    int limit = (int) Math.min(LEASES_MAX, request.number("limit", LEASES));
-    List<Long> ids = client.leases().list().join();
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("total", ids.size());
     json.put(
-        "leases", statuses(client, ids, limit).stream().map(LeaseService::lease).toList());
+        "leases",
+        page(request, client, LEASES, json).stream().map(LeaseService::lease).toList());
     return json;
   }
 
-  /** Those that ended meanwhile are left out. */
-  private static List<LeaseStatus> statuses(QuorateClient client, List<Long> ids, int limit) {
-    List<CompletableFuture<LeaseStatus>> pending = ids.stream()
+  /**
+   * Reads the leases from the parameter {@code from} on, and adds {@code total} and {@code next} to
+   * the response.
+   */
+  private static List<LeaseStatus> page(
+      ApiRequest request, QuorateClient client, int usual, Map<String, Object> json) {
+    int limit = (int) Math.max(1, Math.min(LEASES_MAX, request.number("limit", usual)));
+    long from = request.text("from").map(LeaseIds::parse).orElse(Long.MIN_VALUE);
+    List<Long> all = client.leases().list().join();
+    List<Long> ids =
+        all.stream().filter(id -> id >= from).sorted().limit(limit + 1L).toList();
+    json.put("total", all.size());
+    ids.stream().skip(limit).forEach(next -> json.put("next", LeaseIds.text(next)));
+    // Those that have ended meanwhile are left out, as are those with a key that the user may not
+    // read.
+    return ids.stream()
         .limit(limit)
         .map(id -> client.leases().timeToLive(id, /* keys= */ true))
-        .toList();
-    return pending.stream()
-        .map(CompletableFuture::join)
+        .toList()
+        .stream()
+        .flatMap(status -> Permitted.result(status).stream())
         .filter(LeaseStatus::exists)
         .toList();
   }
@@ -74,43 +90,63 @@ final class LeaseService {
     return Map.of("lease", LeaseIds.text(id));
   }
 
-  /** Locks and elections: the holder, its lease, and who waits. */
+  /**
+   * The locks and elections in which a page of the leases takes part: the holder, its lease, and
+   * the number of waiters.
+   */
   Object holders(ApiRequest request, QuorateClient client) {
-    int limit = (int) Math.min(LEASES_MAX, request.number("limit", LEASES_MAX));
-    List<Long> ids = client.leases().list().join();
-    Map<Long, LeaseStatus> leases = new HashMap<>();
-    List<CompletableFuture<Optional<KeyValue>>> pending = new ArrayList<>();
-    for (LeaseStatus lease : statuses(client, ids, limit)) {
-      leases.put(lease.id(), lease);
-      lease.keys().stream()
-          .filter(key -> WaitQueues.name(key, lease.id()).isPresent())
-          .limit(CANDIDATES_MAX - pending.size())
-          .forEach(key -> pending.add(client.get(key)));
-    }
-    List<KeyValue> candidates =
-        pending.stream().flatMap(kv -> kv.join().stream()).toList();
-    return Map.of(
+    Map<String, Object> json = new LinkedHashMap<>();
+    List<Bytes> names = page(request, client, LEASES_MAX, json).stream()
+        .flatMap(lease ->
+            lease.keys().stream().flatMap(key -> WaitQueues.name(key, lease.id()).stream()))
+        .distinct()
+        .sorted()
+        .toList();
+    // The holder's lease may be on another page, so each queue is read from its keys.
+    RangeOptions options = RangeOptions.DEFAULT
+        .withKeysOnly()
+        .withoutCount()
+        .sortedBy(SortTarget.CREATE, SortOrder.ASCENDING)
+        .withLimit(QUEUE_KEYS_MAX);
+    List<CompletableFuture<Optional<Map<String, Object>>>> holders = names.stream()
+        .limit(NAMES_MAX)
+        .map(name -> client
+            .range(KeyRange.prefix(name.concat(Bytes.utf8("/"))), options)
+            .thenCompose(found -> WaitQueues.of(found.kvs()).stream()
+                .filter(queue -> queue.name().equals(name))
+                .findFirst()
+                .map(queue -> holder(client, queue, found.revision()).thenApply(Optional::of))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))))
+        .toList();
+    json.put(
         "holders",
-        WaitQueues.of(candidates).stream().map(queue -> holder(queue, leases)).toList(),
-        "complete",
-        ids.size() <= limit && pending.size() < CANDIDATES_MAX);
+        holders.stream()
+            .flatMap(holder -> Permitted.result(holder).flatMap(found -> found).stream())
+            .toList());
+    json.put("complete", !json.containsKey("next") && names.size() <= NAMES_MAX);
+    return json;
   }
 
-  private static Map<String, Object> holder(
-      WaitQueues.WaitQueue queue, Map<Long, LeaseStatus> leases) {
+  private static CompletableFuture<Map<String, Object>> holder(
+      QuorateClient client, WaitQueues.WaitQueue queue, long revision) {
     KeyValue first = queue.holder();
-    Map<String, Object> json = new LinkedHashMap<>();
-    BytesWriter.TEXT.put(json, "name", queue.name());
-    BytesWriter.TEXT.put(json, "key", first.key());
-    BytesWriter.TEXT.put(json, "value", first.value());
-    json.put("lease", LeaseIds.text(first.lease()));
-    LeaseStatus lease = leases.get(first.lease());
-    if (lease != null) {
-      json.put("ttl_seconds", lease.ttlSeconds());
-    }
-    json.put("since_revision", first.createRevision());
-    json.put("waiting", queue.candidates().size() - 1);
-    return json;
+    return client
+        .snapshotAt(revision)
+        .get(first.key())
+        .thenCombine(
+            client.leases().timeToLive(first.lease(), /* keys= */ false), (whole, lease) -> {
+              Map<String, Object> json = new LinkedHashMap<>();
+              BytesWriter.TEXT.put(json, "name", queue.name());
+              BytesWriter.TEXT.put(json, "key", first.key());
+              BytesWriter.TEXT.put(json, "value", whole.orElse(first).value());
+              json.put("lease", LeaseIds.text(first.lease()));
+              if (lease.exists()) {
+                json.put("ttl_seconds", lease.ttlSeconds());
+              }
+              json.put("since_revision", first.createRevision());
+              json.put("waiting", queue.candidates().size() - 1);
+              return json;
+            });
   }
 
   /** Locks of transactions, of the whole keyspace or of one region. */

@@ -1,7 +1,7 @@
 package io.quorate.console.api;
 
-import io.quorate.console.http.ApiResponse;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Puts parts into a response that a user may see only with further rights. Stateless. */
@@ -12,13 +12,18 @@ final class Permitted {
 
   /** Puts the result under the name; leaves it out if the user lacks the permission. */
   static void put(Map<String, Object> json, String name, CompletableFuture<?> result) {
+    result(result).ifPresent(found -> json.put(name, found));
+  }
+
+  /** Returns the result; empty if the user lacks the permission. */
+  static <T> Optional<T> result(CompletableFuture<T> result) {
     try {
-      json.put(name, result.join());
+      return Optional.of(result.join());
     } catch (RuntimeException e) {
-      ApiResponse failure = ApiErrors.of(e);
-      if (failure.status() != FORBIDDEN) {
+      if (ApiErrors.of(e).status() != FORBIDDEN) {
         throw e;
       }
+      return Optional.empty();
     }
   }
 }

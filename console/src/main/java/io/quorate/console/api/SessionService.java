@@ -36,14 +36,21 @@ final class SessionService {
     this.demanding = demanding;
   }
 
-  /** Whether a login is needed, and the user of this request. */
-  Object show(Optional<Login> login, QuorateClient client) {
-    AuthClient auth = client.placement().auth();
-    boolean enabled = auth.administer(AdministerRequest.newBuilder()
+  static boolean isEnabled(QuorateClient client) {
+    return client
+        .placement()
+        .auth()
+        .administer(AdministerRequest.newBuilder()
             .setStatus(AuthStatusRequest.getDefaultInstance())
             .build())
         .join()
         .getEnabled();
+  }
+
+  /** Whether a login is needed, and the user of this request. */
+  Object show(Optional<Login> login, QuorateClient client) {
+    AuthClient auth = client.placement().auth();
+    boolean enabled = isEnabled(client);
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("authentication", enabled);
     json.put("login_required", login.isEmpty() && (enabled || demanding));

@@ -46,8 +46,16 @@ final class TxnJson {
         key,
         target,
         relation(condition.text("relation").orElse("=")),
-        value ? 0 : condition.number("operand"),
+        value ? 0 : target == Compare.Target.LEASE ? lease(condition) : condition.number("operand"),
         value ? condition.bytes("operand").orElse(Bytes.EMPTY) : Bytes.EMPTY);
+  }
+
+  /** An id is decimal, as for {@code quorate txn}, or hexadecimal in {@code operand_hex}. */
+  private static long lease(ApiRequest condition) {
+    return condition
+        .text("operand_hex")
+        .map(LeaseIds::parse)
+        .orElseGet(() -> condition.number("operand"));
   }
 
   private static Compare.Relation relation(String sign) {

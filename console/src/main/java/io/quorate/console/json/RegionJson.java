@@ -40,6 +40,21 @@ public final class RegionJson {
     return json;
   }
 
+  /** Removes from the JSON of a region what its caller may not read. */
+  public static Map<String, Object> withinRights(Map<String, Object> json, LocatedRegion message) {
+    if (message.getRestricted()) {
+      json.put("restricted", true);
+    }
+    Map.of("start", message.getStartHidden(), "end", message.getEndHidden())
+        .forEach((border, hidden) -> {
+          if (hidden) {
+            json.keySet().removeIf(name -> name.startsWith(border));
+            json.put(border + "_hidden", true);
+          }
+        });
+    return json;
+  }
+
   /** What a table of thousands of regions shows. */
   public static Map<String, Object> row(LocatedRegion message) {
     Located located = Located.of(message);
@@ -60,7 +75,7 @@ public final class RegionJson {
     if (located.traffic().getWrittenKeys() > 0) {
       json.put("written_keys_per_second", located.traffic().getWrittenKeys());
     }
-    return json;
+    return withinRights(json, message);
   }
 
   private static String state(Located located) {

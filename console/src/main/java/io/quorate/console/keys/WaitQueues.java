@@ -64,8 +64,11 @@ public final class WaitQueues {
     String candidate = text.substring(at + 1).toLowerCase(Locale.ROOT);
     int dash = candidate.indexOf('-');
     String id = dash < 0 ? candidate : candidate.substring(0, dash);
-    boolean own =
-        id.equals(Long.toHexString(lease)) || id.equals(String.format(Locale.ROOT, "%016x", lease));
+    // The lowest two bits tell the waiters of a read-write lock from others.
+    boolean own = dash < 0
+        ? id.equals(Long.toHexString(lease))
+            || id.equals(String.format(Locale.ROOT, "%016x", lease))
+        : id.matches("[0-9a-f]{1,16}") && (Long.parseUnsignedLong(id, 16) ^ lease) >>> 2 == 0;
     return own ? Optional.of(Bytes.utf8(text.substring(0, at))) : Optional.empty();
   }
 }

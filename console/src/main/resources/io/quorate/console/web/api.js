@@ -47,7 +47,8 @@ async function call(method, path, parameters, body, signal) {
       { method, headers, signal, body: body && JSON.stringify(body) });
   } catch (failure) {
     if (failure.name === 'AbortError') throw failure;
-    throw new ApiError(0, 'no_console', 'The console does not respond. Is its process still running?');
+    const unknown = method === 'POST' && path !== '/login' ? ' It is unknown whether the change was made.' : '';
+    throw new ApiError(0, 'no_console', `The console does not respond. Is its process still running?${unknown}`);
   }
   const json = await response.json().catch(() => ({}));
   if (response.ok) return withNames(json);
@@ -80,6 +81,8 @@ export const same = (a, b) => a?.text === b?.text && a?.hex === b?.hex;
 
 // Reading takes at most this part of the time: large clusters are asked less often.
 const SHARE = 10;
+// Least pause after a failure, and while the page is hidden.
+const RETRY_MILLIS = 1000;
 
 /**
  * Calls work now and again after each pause, but not while the page is hidden. Returns what ends it.
@@ -93,11 +96,13 @@ export function poll(work, millis, failed) {
     clearTimeout(timer);
     const started = performance.now();
     if (control.signal.aborted) return;
-    if (!document.hidden) {
+    let idle = document.hidden;
+    if (!idle) {
       try {
         await work(control.signal);
       } catch (failure) {
         if (control.signal.aborted) return;
+        idle = true;
         failed(failure);
       }
     }
@@ -106,7 +111,7 @@ export function poll(work, millis, failed) {
     const pause = Math.max(millis, SHARE * Math.min(duration, lastDuration));
     lastDuration = duration;
     clearTimeout(timer);
-    if (!control.signal.aborted) timer = setTimeout(turn, millis && pause);
+    if (!control.signal.aborted) timer = setTimeout(turn, Math.max(idle ? RETRY_MILLIS : 0, millis && pause));
   };
   const seen = () => document.hidden || turn();
   document.addEventListener('visibilitychange', seen);

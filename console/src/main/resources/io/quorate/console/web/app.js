@@ -1,8 +1,8 @@
 // The frame: navigation, login, theme, and the state of the cluster in the corner.
 
-import { get, poll, remember, session } from './api.js';
+import { get, poll, post, remember, session } from './api.js';
 import { el, fill } from './dom.js';
-import { ask } from './dialog.js';
+import { ask, closeDialogs } from './dialog.js';
 import { login } from './login.js';
 import { choose, chosen, learn } from './namespace.js';
 import * as overview from './overview.js';
@@ -121,6 +121,7 @@ let watching;
 let asking = false;
 
 async function start(message) {
+  closeDialogs();
   open?.close();
   open = undefined;
   watching?.close();
@@ -143,7 +144,7 @@ async function start(message) {
     return;
   }
   if (identity.user) {
-    fill(user, identity.user, el('button.quiet', { type: 'button', onclick: () => { remember(); start(); } }, 'Log out'));
+    fill(user, identity.user, el('button.quiet', { type: 'button', onclick: logOut }, 'Log out'));
   }
   watching = poll(async signal => {
     await Promise.all([
@@ -152,6 +153,17 @@ async function start(message) {
     ]);
   }, 15000, failed);
   show();
+}
+
+async function logOut() {
+  try {
+    await post('/logout');
+  } catch (failure) {
+    failed(failure);
+    return;
+  }
+  remember();
+  await start();
 }
 
 session.addEventListener('login', async () => {
@@ -177,7 +189,10 @@ document.addEventListener('keydown', event => {
     [['1 to 6', 'open a page'], ['/', 'search'], ['Arrows, Enter', 'move in a table or tree, open'],
       ['Esc', 'close a dialog, reset the zoom'], ['?', 'this list']].map(([keys, what]) => [el('dt', {}, keys), el('dd', {}, what)])) });
 });
-addEventListener('hashchange', () => { if (!identity.login_required) show(); });
+addEventListener('hashchange', () => {
+  closeDialogs();
+  if (!identity.login_required) show();
+});
 
 document.body.prepend(
   el('header', {}, el('a.brand', { href: '#/overview' }, 'Quorate'), nav, trouble, health, user, theme), main);

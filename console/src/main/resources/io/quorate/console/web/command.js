@@ -31,10 +31,12 @@ function inner(bytes) {
 
 /** A condition as 'quorate txn --when' reads it. */
 export function condition({ target, key, relation, operand }) {
+  if (target === 'lease' && /^[0-9a-f]{1,16}$/i.test(operand)) return `lease(${inner(key)}) ${relation} ${BigInt.asIntN(64, BigInt(`0x${operand}`))}`;
   return `${target}(${inner(key)}) ${relation} ${target === 'value' ? inner(operand) : operand}`;
 }
 
 /** An operation as 'quorate txn --then' reads it. */
-export function operation({ operation: kind, key, value, prefix }) {
-  return [kind, inner(key), kind === 'put' ? inner(value) : '', prefix ? '--prefix' : ''].filter(Boolean).join(' ');
+export function operation({ operation: kind, key, value, prefix, keepDeadline }) {
+  const separator = kind !== 'put' && key.text?.startsWith('-') && '--';
+  return [kind, prefix && '--prefix', separator, inner(key), kind === 'put' && inner(value), keepDeadline && '--keep-deadline'].filter(Boolean).join(' ');
 }

@@ -2,7 +2,9 @@
 
 import { el, fill } from './dom.js';
 
-/** A command that can be copied. */
+const COMMAND_SHOWN = 400;
+
+/** A command that can be copied. A long one is cut, and copied whole. */
 export function commandLine(text) {
   const button = el('button.quiet', {
     type: 'button',
@@ -13,7 +15,7 @@ export function commandLine(text) {
       setTimeout(() => { button.textContent = 'Copy'; }, 1500);
     },
   }, 'Copy');
-  return el('span.command', {}, el('code', {}, text), button);
+  return el('span.command', {}, el('code', {}, text.length > COMMAND_SHOWN ? `${text.slice(0, COMMAND_SHOWN)} …` : text), button);
 }
 
 function control({ label, name, value = '', options, lines, hint }) {
@@ -45,7 +47,8 @@ export function ask(what) {
     const dialog = el('dialog', {}, form);
     const values = what.values ?? (() => Object.fromEntries(new FormData(form)));
     const refresh = () => {
-      if (what.command) fill(line, el('p.same', {}, 'The same from a shell:'), commandLine(what.command(values())));
+      const same = what.command?.(values());
+      fill(line, same && [el('p.same', {}, 'The same from a shell:'), commandLine(same)]);
     };
     let result;
     form.addEventListener('input', refresh);
@@ -71,6 +74,10 @@ export function ask(what) {
     dialog.showModal();
     if (!what.content && !fields.length) confirm.focus();
   });
+}
+
+export function closeDialogs() {
+  document.querySelectorAll('dialog, .notice').forEach(each => each.close ? each.close() : each.remove());
 }
 
 /** Says something in the corner for a few seconds. */

@@ -1,6 +1,6 @@
 // Dialogs that write: put, delete, and transactions.
 
-import { bytes, field, post, typed } from './api.js';
+import { bytes, field, post } from './api.js';
 import { command, condition, operation, toHex } from './command.js';
 import { ask, notice } from './dialog.js';
 import { el } from './dom.js';
@@ -9,8 +9,9 @@ import { count, plain } from './format.js';
 /** A text field would change other line ends and drop zero bytes. */
 const asText = value => value.hex === undefined && !/[\r\0]/.test(value.text);
 
-function check(answer, done) {
+function check(answer, done, creates = false) {
   if (!answer.succeeded) {
+    if (creates) throw new Error('This key exists. Open it to change its value.');
     throw new Error(answer.current_revision
       ? `The key has changed since it was read: it is at revision ${count(answer.current_revision)} now.`
       : 'The key has been deleted since it was read.');
@@ -25,32 +26,32 @@ export function put(kv, prefix, done) {
   const value = kv ? bytes(kv, 'value') : { text: '' };
   const text = asText(value);
   const read = fields => ({
-    key: key ?? typed(fields.key),
+    key: key ?? { [fields.form]: fields.key },
     value: text ? { text: fields.value } : { hex: fields.value.replace(/\s/g, '') },
   });
   return ask({
     title: kv ? `Edit ${plain(key)}` : 'Put a key',
     action: 'Put',
-    text: kv && 'Written only if nobody has changed the key since it was read.',
+    text: kv ? 'Written only if nobody has changed the key since it was read. It keeps its lease or deadline.' : 'Written only if the key does not exist.',
     fields: [
       !kv && { name: 'key', label: 'Key', value: prefix?.text ?? '' },
+      !kv && { name: 'form', label: 'Form of the key', options: [{ value: 'text', label: 'Text' }, { value: 'tuple', label: 'Tuple, such as ("app", 7)' }] },
       { name: 'value', label: text ? 'Value' : 'Value in hexadecimal', value: text ? value.text : toHex(value), lines: 10 },
       !kv && { name: 'lease', label: 'Lease', hint: 'Empty: the key stays until it is deleted.' },
     ].filter(Boolean),
     command: fields => {
       const now = read(fields);
-      return kv
-        ? command('txn', '--when', condition({ target: 'mod', key, relation: '=', operand: kv.mod_revision }),
-          '--then', operation({ operation: 'put', ...now }))
-        : command('put', { text: fields.key }, now.value.text === '' ? { text: '' } : now.value, fields.lease && ['--lease', fields.lease],
-          now.key.tuple && '--tuple');
+      // 'quorate txn' has neither leases nor tuples, and 'quorate put' would replace an existing key.
+      if (fields.lease || (!kv && now.key.tuple !== undefined)) return undefined;
+      return command('txn', '--when', condition({ target: 'mod', key: now.key, relation: '=', operand: kv?.mod_revision ?? 0 }),
+        '--then', operation({ operation: 'put', ...now, keepDeadline: Boolean(kv) }));
     },
     run: async fields => {
       const now = read(fields);
       check(await post('/key/put', {
         ...field('key', now.key), ...field('value', now.value),
-        ...kv ? { expected_revision: kv.mod_revision, keep_lease: true } : { lease: fields.lease },
-      }), () => done(now.key));
+        ...kv ? { expected_revision: kv.mod_revision, keep_lease: true } : { expected_revision: 0, lease: fields.lease },
+      }), () => done(now.key), !kv);
     },
   });
 }
@@ -109,7 +110,9 @@ export function transaction(done) {
     command: all => command('txn', wrap(condition, all.when).flatMap(line => ['--when', line]),
       wrap(operation, all.then).flatMap(line => ['--then', line]), wrap(operation, all.else).flatMap(line => ['--else', line])),
     run: async all => {
-      const answer = await post('/txn', all);
+      const answer = await post('/txn', {
+        ...all, when: all.when.map(({ operand, ...line }) => ({ ...line, [line.target === 'lease' ? 'operand_hex' : 'operand']: operand })),
+      });
       const found = answer.results.flatMap(result => result.kvs ?? []).map(kv => `${plain(bytes(kv, 'key'))} = ${plain(bytes(kv, 'value'))}`);
       notice(`${answer.succeeded ? 'The conditions held' : 'A condition did not hold'}: revision ${count(answer.revision)}. ${found.join(', ')}`);
       done();

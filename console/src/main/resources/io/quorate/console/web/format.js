@@ -1,5 +1,6 @@
 // Numbers, times and keys as people read them.
 
+import { bytes } from './api.js';
 import { el } from './dom.js';
 import { locate } from './namespace.js';
 
@@ -91,6 +92,12 @@ export function storedRange(start, end, regions = 1) {
   // A single region ends with its namespace if the next one begins there.
   const crosses = regions > 1 && to.namespace !== from.namespace;
   return el('span.range', {}, name(from), key(from.key, '−∞'), el('span.dim', {}, ' … '), crosses && name(to), key(to.key, crosses && to.namespace ? '−∞' : '+∞'));
+}
+
+/** The keys of a region, without the borders that the user may not read. */
+export function borders(region) {
+  const border = name => region[`${name}_hidden`] ? { text: '(hidden)' } : bytes(region, name);
+  return storedRange(border('start'), border('end'));
 }
 
 const STATES = {

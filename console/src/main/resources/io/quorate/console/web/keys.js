@@ -2,6 +2,7 @@
 
 import { ago, readAges } from './age.js';
 import { bytes, field, get, poll, same, typed } from './api.js';
+import { notice } from './dialog.js';
 import { differenceView } from './difference.js';
 import { el, fill, set } from './dom.js';
 import { put, remove, transaction } from './editor.js';
@@ -10,6 +11,15 @@ import { valueView } from './value.js';
 
 const EVENTS = 300;
 const ROOT = { text: '' };
+
+/** Keeps the prefix or the key in the address, for a reload. */
+function keep(name, value) {
+  if (!location.hash.startsWith('#/keys')) return;
+  const parameters = new URLSearchParams(location.hash.split('?')[1]);
+  ['', '_hex', '_tuple'].forEach(form => parameters.delete(name + form));
+  if (value && plain(value)) Object.entries(field(name, value)).forEach(([form, text]) => parameters.set(form, text));
+  history.replaceState(null, '', `#/keys${parameters.size ? `?${parameters}` : ''}`);
+}
 
 /** The tree on the left. Each level is read when it is opened, a page at a time. */
 class Tree {
@@ -30,7 +40,7 @@ class Tree {
     try {
       const answer = await get('/keys', {
         ...field('prefix', folder.key), delimiter: this.separator,
-        ...further ? { ...field('from', folder.next), revision: folder.revision } : folder === this.root ? field('from', this.from) : {},
+        ...further ? { ...field('from', folder.next), revision: folder.revision } : field('from', this.from),
       });
       const entries = answer.entries.map(entry => ({ ...entry, key: bytes(entry, 'key'), level: folder.level + 1, parent: folder }));
       // What was open stays open.
@@ -50,7 +60,17 @@ class Tree {
   async refresh() {
     const opened = [this.root];
     for (const folder of opened) opened.push(...folder.entries.filter(entry => entry.folder && entry.open));
-    await Promise.all(opened.slice(0, 50).map(folder => this.read(folder)));
+    await Promise.all(opened.slice(0, 50).map(folder => this.readAgain(folder)));
+  }
+
+  /** Reads as many pages of a level as were shown. */
+  async readAgain(folder) {
+    const shown = folder.entries.length;
+    await this.read(folder);
+    for (let before = 0; folder.next && folder.entries.length < shown && folder.entries.length > before;) {
+      before = folder.entries.length;
+      await this.read(folder, true);
+    }
   }
 
   * visible(folder = this.root) {
@@ -129,6 +149,7 @@ class Detail {
 
   async show(key, revision) {
     this.key = key;
+    keep('key', key);
     try {
       const [{ kv, revision: at, ttl_left_ms: left }, past] = await Promise.all([
         get('/key', { ...field('key', key), revision }), get('/key/history', field('key', key)), readAges()]);
@@ -136,6 +157,7 @@ class Detail {
       this.draw(kv ? bytes(kv, 'key') : key, kv, at, past, revision, left);
     } catch (failure) {
       if (failure.status === 403) fill(this.element, el('h2', {}, keyText(key)), el('p.dim', {}, 'You lack the permission to read this key.'));
+      else if (failure.status === 410) notice('This version is compacted.');
       else this.failed(failure);
     }
   }
@@ -146,8 +168,8 @@ class Detail {
     const value = el('div', {}, kv ? valueView(bytes(kv, 'value')) : el('p.dim', {}, 'The key does not exist.'));
     set(this.element,
       el('div.bar', {}, el('h2', {}, keyText(key)), current && kv && el('div.actions', {},
-        el('button', { type: 'button', onclick: () => put(kv, undefined, () => this.changed(key)) }, 'Edit …'),
-        el('button', { type: 'button', onclick: () => remove(kv, () => this.changed(key)) }, 'Delete …'))),
+        el('button', { type: 'button', onclick: () => put(kv, undefined, () => this.changed(key)).then(done => done || this.show(key)) }, 'Edit …'),
+        el('button', { type: 'button', onclick: () => remove(kv, () => this.changed(key)).then(done => done || this.show(key)) }, 'Delete …'))),
       kv ? el('p.dim', {}, `Version ${count(kv.version)} at revision ${count(kv.mod_revision)}, created at ${count(kv.create_revision)} · ${ago(kv.mod_revision)}`,
         left !== undefined && ` · ends in ${duration(left)}`,
         kv.lease_hex && [' · lease ', el('a', { href: '#/leases' }, kv.lease_hex)]) : null,
@@ -169,10 +191,16 @@ class Detail {
         el('td.dim', {}, ago(version.revision)),
         el('td', {}, deleted ? 'deleted' : version.version === 1 ? 'created' : `version ${count(version.version)}`),
         el('td', {}, !deleted && el('button.quiet', { type: 'button', onclick: () => this.show(key, version.revision) }, 'Show'),
-          !deleted && older && el('button.quiet', { type: 'button', onclick: () => compare(older, version).catch(this.failed) }, 'What changed')));
+          !deleted && older && el('button.quiet', { type: 'button', onclick: () => compare(older, version).catch(failure => failure.status === 410 ? notice('This version is compacted.') : this.failed(failure)) }, 'What changed')));
     };
-    return [el('table.history', {}, el('tbody', {}, versions.map(row))),
-      el('p.dim', {}, !complete ? 'There are older versions.' : compacted > 0 ? `History before revision ${count(compacted)} is compacted.` : '')];
+    const more = async () => {
+      const older = await get('/key/history', { ...field('key', key), before: versions.at(-1)?.revision });
+      all.replaceWith(this.history(key, { ...older, versions: [...versions, ...older.versions] }, value));
+    };
+    const all = el('div', {}, el('table.history', {}, el('tbody', {}, versions.map(row))),
+      el('p.dim', {}, complete ? compacted > 0 && `History before revision ${count(compacted)} is compacted.`
+        : ['There may be older versions. ', el('button.quiet', { type: 'button', onclick: () => more().catch(this.failed) }, 'Show older')]));
+    return all;
   }
 }
 
@@ -235,7 +263,8 @@ function readable({ root, readable: ranges }, choose) {
 }
 
 export function open(main, at, { identity, failed, recovered }) {
-  const address = name => bytes(Object.fromEntries(at.parameters), name);
+  const tuple = name => at.parameters.has(`${name}_tuple`) ? { tuple: at.parameters.get(`${name}_tuple`) } : undefined;
+  const address = name => bytes(Object.fromEntries(at.parameters), name) ?? tuple(name);
   const prefix = el('input', { type: 'search', 'aria-label': 'Prefix', placeholder: 'Prefix, such as app/users/ or ("app", 7)', spellcheck: 'false' });
   const separator = el('select', { 'aria-label': 'Separator of folders', title: 'Separator of folders' }, ['/', '.', ':', '-', '_'].map(sign => el('option', {}, sign)));
   let start = identity.root === false && identity.readable?.length ? bytes(identity.readable[0], 'start') : ROOT;
@@ -262,6 +291,8 @@ export function open(main, at, { identity, failed, recovered }) {
 
   const choose = async (value, from) => {
     start = value;
+    keep('prefix', value);
+    keep('from', from);
     prefix.value = plain(value);
     await tree.start(value, separator.value, from);
     if (live.reading) live.start(value);
@@ -278,7 +309,7 @@ export function open(main, at, { identity, failed, recovered }) {
 
   const wanted = address('key');
   const folder = wanted?.text?.slice(0, wanted.text.lastIndexOf('/') + 1);
-  choose(folder ? { text: folder } : start, address('from'));
+  choose(address('prefix') ?? (folder ? { text: folder } : start), address('from'));
   if (wanted) detail.show(wanted);
   return {
     close() {

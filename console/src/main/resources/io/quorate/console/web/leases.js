@@ -54,7 +54,34 @@ function revoke(id, done) {
   });
 }
 
-const leaseColumns = again => [
+const revokeColumn = again => ({
+  title: '',
+  cell: ({ lease }) => el('button.quiet', { type: 'button', title: `Revoke lease ${lease}`, onclick: () => revoke(lease, again) }, 'Revoke …'),
+});
+
+/** The position in a list that is read in pages of leases. */
+class Pages {
+  constructor(read) {
+    Object.assign(this, { read, starts: [] });
+  }
+
+  parameters() {
+    return { from: this.starts.at(-1) };
+  }
+
+  /** Says that the list is cut, with buttons for the other pages. */
+  links(answer, text) {
+    const turn = change => () => {
+      change();
+      this.read();
+    };
+    return (answer.next !== undefined || this.starts.length > 0) && el('p.dim', {}, `Page ${this.starts.length + 1}. ${text} `,
+      this.starts.length > 0 && el('button.quiet', { type: 'button', onclick: turn(() => this.starts.pop()) }, 'Previous'),
+      answer.next !== undefined && el('button.quiet', { type: 'button', 'data-from': answer.next, onclick: turn(() => this.starts.push(answer.next)) }, 'Next'));
+  }
+}
+
+const LEASES = [
   { title: 'Lease', cell: ({ lease }) => el('span.key.id', {}, lease) },
   { title: 'Ends in', align: 'right', cell: lease => duration(lease.ttl_seconds * 1000) },
   { title: 'Granted', align: 'right', cell: lease => duration(lease.granted_ttl_seconds * 1000) },
@@ -63,10 +90,6 @@ const leaseColumns = again => [
     title: 'Keys',
     cell: lease => [lease.keys.map(one => [keyLink(bytes(one, 'key')), ' ']),
       lease.key_count > lease.keys.length && el('span.dim', {}, `and ${count(lease.key_count - lease.keys.length)} more`)],
-  },
-  {
-    title: '',
-    cell: ({ lease }) => el('button.quiet', { type: 'button', title: `Revoke lease ${lease}`, onclick: () => revoke(lease, again) }, 'Revoke …'),
   },
 ];
 
@@ -80,7 +103,8 @@ export function open(main, at, { failed, recovered }) {
     el('section', {}, el('h2', {}, 'Locks and elections'), holders),
     el('section', {}, el('h2', {}, 'Leases ', number), granted),
     el('section', {}, el('h2', {}, 'Locks of transactions'), held));
-  const columns = leaseColumns(() => reading.now());
+  const again = () => reading.now();
+  const [holderPages, leasePages] = [new Pages(again), new Pages(again)];
   async function optional(element, work) {
     try {
       await work();
@@ -93,13 +117,15 @@ export function open(main, at, { failed, recovered }) {
     await readAges(signal);
     await Promise.all([
       optional(holders, async () => {
-        const answer = await get('/holders', {}, signal);
-        fill(holders, table(HOLDERS, answer.holders, 'None is held.'));
+        const answer = await get('/holders', holderPages.parameters(), signal);
+        fill(holders, table([...HOLDERS, revokeColumn(again)], answer.holders, answer.complete ? 'None is held.' : 'None on this page.'),
+          holderPages.links(answer, `A page has the locks of 1,000 of the ${count(answer.total)} leases.`)
+            || (!answer.complete && el('p.dim', {}, 'Only the first 1,000 are shown.')));
       }),
       optional(granted, async () => {
-        const answer = await get('/leases', {}, signal);
-        fill(number, answer.total > answer.leases.length ? `the first ${count(answer.leases.length)} of ${count(answer.total)}` : count(answer.total));
-        fill(granted, table(columns, answer.leases, 'No lease is granted.'));
+        const answer = await get('/leases', leasePages.parameters(), signal);
+        fill(number, answer.total > answer.leases.length ? `${count(answer.leases.length)} of ${count(answer.total)}` : count(answer.total));
+        fill(granted, table([...LEASES, revokeColumn(again)], answer.leases, answer.total ? 'None that you may read.' : 'No lease is granted.'), leasePages.links(answer, ''));
       }),
       locks(held, {}, signal),
     ]);

@@ -1,10 +1,10 @@
 // One region: its replicas, what the placement driver plans for it and why, and its locks.
 
-import { bytes, get, poll, post, server } from './api.js';
+import { bytes, field, get, poll, post, server } from './api.js';
 import { command } from './command.js';
 import { ask, notice } from './dialog.js';
 import { el, fill } from './dom.js';
-import { count, storedRange, size, state } from './format.js';
+import { borders, count, size, state } from './format.js';
 import { choose, locate } from './namespace.js';
 import { locks } from './leases.js';
 import { OPERATORS } from './overview.js';
@@ -34,7 +34,7 @@ function replicas(region) {
 function facts(region) {
   const { check } = region;
   return [
-    ['Size', region.uncounted ? 'not counted yet' : `${size(region.bytes)}, ${count(region.keys)} keys`],
+    ['Size', region.restricted ? 'outside your permissions' : region.uncounted ? 'not counted yet' : `${size(region.bytes)}, ${count(region.keys)} keys`],
     ['Epoch', `${region.epoch} (range, replicas)`],
     ['Term', String(region.term)],
     region.applied_index && ['Log position', `entry ${count(region.applied_index)}`],
@@ -63,6 +63,7 @@ export function open(main, at, { failed, recovered }) {
     return answer;
   }
 
+  const owner = () => locate(bytes(region, 'start')).namespace;
   const others = () => stores.filter(({ store, state: now }) => now === 'UP' && !region.replicas.some(row => row.store === store));
   const choice = list => list.map(store => ({ value: store, label: `s${store}${server(store)}` }));
 
@@ -71,13 +72,16 @@ export function open(main, at, { failed, recovered }) {
       title: `Split region ${id}`, action: 'Split',
       text: 'No data moves. The new region starts on the same stores.',
       fields: [{ name: 'key', label: 'First key of the new region', hint: 'Empty: in the middle of the data.' }],
-      command: ({ key: text }) => text ? command('region', 'split', { text }) : command('region', 'split', '--region', id),
+      command: ({ key: text }) => text ? command('region', 'split', { text }, owner() && ['--namespace', owner()]) : command('region', 'split', '--region', id),
       run: ({ key: text }) => order('split', text ? { key: text } : {}),
     })],
     ['Merge …', () => ask({
       title: `Merge region ${id} into its left neighbour`, action: 'Merge', danger: true,
       text: 'The region ends. Its keys answer "busy" for two rounds between the stores.',
-      command: () => command('region', 'merge', id), run: () => order('merge'),
+      command: () => command('region', 'merge', id), run: async () => {
+        await order('merge');
+        location.hash = '#/regions';
+      },
     })],
     ['Transfer leader …', () => ask({
       title: `Transfer the leader of region ${id}`, action: 'Transfer',
@@ -109,10 +113,10 @@ export function open(main, at, { failed, recovered }) {
     region = await get(`/regions/${id}`, {}, signal);
     ({ stores } = await get('/stores', {}, signal));
     const led = region.available;
-    fill(status, state(led ? (region.read_only ? 'read_only' : 'ok') : 'leaderless'));
+    fill(status, state(led ? (region.read_only ? 'read_only' : region.down.length ? 'replica_down' : region.pending.length ? 'replica_behind' : 'ok') : 'leaderless'));
     const { namespace, exists = true, key: first } = locate(bytes(region, 'start'));
-    fill(keys, storedRange(bytes(region, 'start'), bytes(region, 'end')),
-      exists && el('a', { href: `#/keys?${new URLSearchParams({ from: first?.text ?? '' })}`, onclick: () => choose(namespace) }, 'Show keys'));
+    fill(keys, borders(region),
+      exists && el('a', { href: `#/keys?${new URLSearchParams(field('from', first))}`, onclick: () => choose(namespace) }, 'Show keys'));
     fill(copies, replicas(region));
     fill(details, facts(region));
     const root = region.operators !== undefined;

@@ -2,20 +2,20 @@
 
 import { bytes, get, poll, server } from './api.js';
 import { el } from './dom.js';
-import { amount, boundary, count, plain, size, state, storedRange } from './format.js';
+import { amount, borders, boundary, count, plain, size, state } from './format.js';
 import { locate } from './namespace.js';
 import { LongTable } from './table.js';
 
 const SEVERITY = ['leaderless', 'read_only', 'replica_down', 'replica_behind', 'ok'];
 
 const COLUMNS = [
-  { title: 'Range', width: 'minmax(16rem, 1fr)', by: row => row.order, cell: row => storedRange(bytes(row, 'start'), bytes(row, 'end')) },
+  { title: 'Range', width: 'minmax(16rem, 1fr)', by: row => row.order, cell: borders },
   { title: 'Region', width: '5rem', align: 'right', by: row => row.region, cell: row => String(row.region) },
   { title: 'State', width: '7.5rem', by: row => SEVERITY.indexOf(row.state), cell: row => state(row.state) },
   { title: 'Leader', width: '4.5rem', align: 'right', by: row => row.leader_store ?? 0, cell: row => row.leader_store ? `s${row.leader_store}${server(row.leader_store)}` : '–' },
   { title: 'Stores', width: '7rem', by: row => row.stores.join(' '), cell: row => row.stores.map(store => `s${store}`).join(' ') },
-  { title: 'Size', width: '6rem', align: 'right', by: row => row.bytes, cell: row => row.uncounted ? 'unknown' : size(row.bytes) },
-  { title: 'Keys', width: '6rem', align: 'right', by: row => row.keys, cell: row => row.uncounted ? 'unknown' : count(row.keys) },
+  { title: 'Size', width: '6rem', align: 'right', by: row => row.bytes, cell: row => row.restricted ? '–' : row.uncounted ? 'unknown' : size(row.bytes) },
+  { title: 'Keys', width: '6rem', align: 'right', by: row => row.keys, cell: row => row.restricted ? '–' : row.uncounted ? 'unknown' : count(row.keys) },
   { title: 'Reads/s', width: '5.5rem', align: 'right', by: row => row.read_keys_per_second ?? 0, cell: row => amount(row.read_keys_per_second ?? 0) },
   { title: 'Writes/s', width: '5.5rem', align: 'right', by: row => row.written_keys_per_second ?? 0, cell: row => amount(row.written_keys_per_second ?? 0) },
 ];
@@ -28,7 +28,7 @@ function text(row) {
 
 /** Whether a region fits all words: its number, a store such as s2, a state, or a part of its first or last key. */
 function fits(row, words) {
-  return words.every(word => String(row.region) === word || `s${row.leader_store}` === word
+  return words.every(word => String(row.region) === word || row.stores.some(store => `s${store}` === word || server(store).toLowerCase() === ` (${word})`)
     || row.state.replace('_', ' ').startsWith(word) || text(row).includes(word));
 }
 
@@ -38,7 +38,7 @@ export function open(main, at, { failed, recovered }) {
   });
   const found = el('span.dim');
   const search = el('input', {
-    type: 'search', title: 'A number, a namespace, a part of a key, s2 for leaders on store 2, or a state', placeholder: 'Number, key, store or state', 'aria-label': 'Search regions', spellcheck: 'false',
+    type: 'search', title: 'A number, a namespace, a part of a key, s2 or a server\'s name, or a state', placeholder: 'Number, key, store or state', 'aria-label': 'Search regions', spellcheck: 'false',
     oninput: () => filter(),
   });
   search.value = at.parameters.get('search') ?? '';

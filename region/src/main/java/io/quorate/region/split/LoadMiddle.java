@@ -1,10 +1,13 @@
 package io.quorate.region.split;
 
+import io.quorate.model.Borders;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds a key that divides the requests of a region in halves. Not thread-safe. */
 final class LoadMiddle {
@@ -34,7 +37,9 @@ final class LoadMiddle {
    * ascending keys, which all follow any key chosen earlier.
    */
   Optional<Bytes> nextKey(KeyRange region) {
-    Optional<Bytes> key = LoadSplit.choose(region, earlier).filter(this::dividesLaterRequests);
+    Optional<Bytes> key = LoadSplit.choose(region, earlier)
+        .map(whole -> shortened(whole, region))
+        .filter(this::dividesLaterRequests);
     if (key.isEmpty()) {
       earlier.clear();
     }
@@ -42,6 +47,16 @@ final class LoadMiddle {
     earlier.subList(0, Math.max(0, earlier.size() - MAX_SAMPLES)).clear();
     later.clear();
     return key;
+  }
+
+  /** Returns the shortest border that divides the samples like the key. */
+  private Bytes shortened(Bytes key, KeyRange region) {
+    return Borders.between(
+        Stream.concat(Stream.of(region.start()), earlier.stream().map(KeyRange::start))
+            .filter(start -> start.compareTo(key) < 0)
+            .max(Comparator.naturalOrder())
+            .orElseThrow(),
+        key);
   }
 
   private boolean dividesLaterRequests(Bytes key) {

@@ -2,6 +2,7 @@ package io.quorate.region.split;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.Borders;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -54,18 +55,19 @@ class BusyRegionsTest {
 
   @Test
   void onlyAKeyThatDividesLaterRequestsIsReported() {
+    Bytes border = Borders.between(key(9), key(10));
     assertThat(run(5, 20).splitKey()).isEqualTo(Bytes.EMPTY);
-    assertThat(run(1, 20).splitKey()).isEqualTo(key(10));
-    assertThat(run(30, 0).splitKey()).as("while the disk stalls").isEqualTo(key(10));
+    assertThat(run(1, 20).splitKey()).isEqualTo(border);
+    assertThat(run(30, 0).splitKey()).as("while the disk stalls").isEqualTo(border);
     busy.add(Set.of(region.id()), Map.of(region, sample.take()), 1);
-    assertThat(busy.report(region).splitKey()).as("only earlier requests end").isEqualTo(key(10));
+    assertThat(busy.report(region).splitKey()).as("only earlier requests end").isEqualTo(border);
     assertThat(run(30, 20, 1, request -> request).splitKey())
         .as("ascending")
         .isEqualTo(Bytes.EMPTY);
     assertThat(run(30, 20, 1, request -> 5).splitKey()).as("one key").isEqualTo(Bytes.EMPTY);
     assertThat(run(6, 20, 1, request -> 500 + request % 20).splitKey())
         .as("another load")
-        .isEqualTo(key(510));
+        .isEqualTo(Borders.between(key(509), key(510)));
   }
 
   @Seeds(20)

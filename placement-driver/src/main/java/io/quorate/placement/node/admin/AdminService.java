@@ -221,9 +221,13 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
         two.map(pair -> pair.get(0).descriptor().id().value()).orElse(0L),
         () -> two.map(pair -> AdminOperators.merge(
                 view.get(), schedules.scheduleConfig(), pair.get(0), pair.get(1)))
-            .orElseGet(
-                () -> AdminOperators.Order.refused("the regions are not known adjacent regions: "
-                    + request.getRegionId() + " and " + request.getRightId() + " (0: not given)")),
+            .orElseGet(() -> AdminOperators.Order.refused(
+                request.getRegionId() == 0 || request.getRightId() == 0
+                    ? "region " + Math.max(request.getRegionId(), request.getRightId())
+                        + " is unknown, or has no "
+                        + (request.getRegionId() == 0 ? "left" : "right") + " neighbour"
+                    : "the regions " + request.getRegionId() + " and " + request.getRightId()
+                        + " are unknown, or no neighbours")),
         out);
   }
 

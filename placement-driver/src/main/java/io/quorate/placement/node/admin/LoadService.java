@@ -2,10 +2,6 @@ package io.quorate.placement.node.admin;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Callers;
-import io.quorate.model.Bytes;
-import io.quorate.model.Wire;
-import io.quorate.namespace.KeyMapping;
-import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.LoadHistoryGrpc;
@@ -37,17 +33,14 @@ public final class LoadService extends LoadHistoryGrpc.LoadHistoryImplBase {
             .orElseGet(() -> show(request)));
   }
 
-  /** Only an operator sees the keys of other namespaces. */
+  /** Only an operator sees the rows, which have the borders and the load of all users' keys. */
   private ShowLoadResponse show(ShowLoadRequest request) {
-    if (group.image().namespaces().table().lastId() == 0 || group.isOperator(Callers.current())) {
-      return loads.show(request);
+    ShowLoadResponse all = loads.show(request);
+    if (group.isOperator(Callers.current())) {
+      return all;
     }
-    KeyMapping keys = new KeyMapping(NamespaceKeys.DEFAULT);
-    ShowLoadResponse own = loads.show(request.toBuilder()
-        .setRange(Wire.range(keys.stored(Wire.range(request.getRange()))))
-        .build());
-    return Bytes.of(own.getEnd()).compareTo(NamespaceKeys.RESERVED) < 0
-        ? own
-        : own.toBuilder().clearEnd().build();
+    ShowLoadResponse.Builder totals = all.toBuilder().clearRows().clearEnd();
+    totals.getColumnsBuilderList().forEach(column -> column.clearLoads());
+    return totals.build();
   }
 }

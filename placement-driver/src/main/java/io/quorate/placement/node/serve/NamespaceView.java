@@ -1,5 +1,6 @@
 package io.quorate.placement.node.serve;
 
+import io.quorate.auth.PermissionChecker;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
@@ -28,6 +29,7 @@ import io.quorate.proto.StoreStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The regions and stores as the clients of one namespace see them. Created for one call.
@@ -37,10 +39,11 @@ final class NamespaceView {
   private final PlacementGroup group;
   private final KeyMapping keys;
   private final boolean operator;
+  private final Selection selection;
 
   /** Creates the view of the call that the current thread serves. */
   NamespaceView(PlacementGroup group) {
-    Selection selection = Selection.current();
+    this.selection = Selection.current();
     this.group = group;
     this.keys = new KeyMapping(selection.namespace());
     this.operator = isDefault() && group.isOperator(selection.caller());
@@ -79,12 +82,45 @@ final class NamespaceView {
   }
 
   List<LocatedRegion> visible(List<LocatedRegion> regions) {
+    Predicate<KeyRange> readable = readable();
     return regions.stream()
         .flatMap(located -> keys
             .visible(located.getRegion())
-            .map(own -> located.toBuilder().setRegion(own).build())
+            .map(own -> within(readable, located.toBuilder().setRegion(own)))
             .stream())
         .toList();
+  }
+
+  private Predicate<KeyRange> readable() {
+    if (operator || selection.isByOperator() || selection.caller().isSystem()) {
+      return range -> true;
+    }
+    PermissionChecker rights =
+        new PermissionChecker(group.image().in(keys.namespace()).auth());
+    return range -> rights.refusalToRead(selection.caller(), range).isEmpty();
+  }
+
+  private static LocatedRegion within(Predicate<KeyRange> readable, LocatedRegion.Builder located) {
+    KeyRange range = Wire.range(located.getRegion().getRange());
+    // No permission covers the empty key.
+    if (readable.test(
+        range.start().isEmpty() ? KeyRange.of(Bytes.EMPTY.next(), range.end()) : range)) {
+      return located.setEndHidden(isHidden(readable, range.end())).build();
+    }
+    return located
+        .setRestricted(true)
+        .setStartHidden(isHidden(readable, range.start()))
+        .setEndHidden(isHidden(readable, range.end()))
+        .clearApproximateBytes()
+        .clearApproximateKeys()
+        .clearTraffic()
+        .clearCheck()
+        .clearAppliedIndex()
+        .build();
+  }
+
+  private static boolean isHidden(Predicate<KeyRange> readable, Bytes border) {
+    return !border.isEmpty() && !readable.test(KeyRange.single(border));
   }
 
   /**
