@@ -62,7 +62,7 @@ stop_gateway_client() {
   touch "$work/stop-count"
   wait "$client_pid" || die "the client of the gateway saw a failure"
   client_pid=
-  found=$(QUORATE_NAMESPACE=${tenant%/*} "$quorate" get -n count)
+  found=$("$quorate" get -n count ${tenant:+--namespace "${tenant%/*}"})
   [ "$found" = "$(cat "$work/count")" ] || die "the last put through the gateway is lost: found $found"
 }
 

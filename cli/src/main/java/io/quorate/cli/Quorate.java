@@ -24,6 +24,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
@@ -116,6 +117,9 @@ public final class Quorate implements Runnable {
         likeEtcd ? ShortHelp.select(chosen.getCommandSpec(), arguments) : arguments;
     try {
       Suggestions.requireKnownCommand(chosen, arguments);
+      if (!server) {
+        requireNoEmptySwitch(chosen.getCommandSpec(), arguments);
+      }
       file = server ? ConfigFile.named(arguments) : Optional.empty();
       file.ifPresent(config -> config.applyTo(chosen).forEach(warn));
       if (server) {
@@ -160,6 +164,21 @@ public final class Quorate implements Runnable {
         option -> configured.containsKey(option)
             || arguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(option)));
     return arguments;
+  }
+
+  /**
+   * picocli takes the empty value of {@code --prefix=}, as an unset variable leaves it, for the
+   * next argument.
+   */
+  private static void requireNoEmptySwitch(CommandSpec command, List<String> arguments) {
+    for (String word : arguments.stream().takeWhile(word -> !word.equals("--")).toList()) {
+      OptionSpec option = word.endsWith("=")
+          ? command.optionsMap().get(word.substring(0, word.length() - 1))
+          : null;
+      if (option != null && option.typeInfo().isBoolean()) {
+        throw new IllegalArgumentException(option.longestName() + " takes no value: remove the =");
+      }
+    }
   }
 
   /** Returns the command line with all commands. */

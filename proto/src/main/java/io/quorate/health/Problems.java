@@ -4,6 +4,7 @@ import io.quorate.health.Problem.Severity;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RangeSet;
 import io.quorate.model.ServerMembers;
+import io.quorate.model.StoreId;
 import io.quorate.model.StoreNames;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.BlockingBarrier;
@@ -49,7 +50,7 @@ final class Problems {
     SickStores sick = SickStores.of(cluster.getStoresList());
     stores.ids().stream()
         .filter(id -> !stores.isGone(id))
-        .forEach(id -> problems.addStore(stores, sick, id));
+        .forEach(id -> problems.addStore(stores, sick, regions, id));
     cluster.getStoresList().stream()
         .filter(ClosedClientPorts.of(cluster.getStoresList())::includes)
         .forEach(problems::addClosedClientPort);
@@ -167,15 +168,16 @@ final class Problems {
     }
   }
 
-  private void addStore(Stores stores, SickStores sick, long id) {
+  private void addStore(Stores stores, SickStores sick, List<RegionState> regions, long id) {
     StoreStatus store = stores.status(id);
     String name = "store " + id;
     String why = "quorate store why " + id;
     if (stores.state(id) == StoreState.DRAINING) {
-      add(
-          Severity.NOTICE,
-          name + " is draining: " + store.getStats().getRegionCount() + " replicas remain",
-          why);
+      // A store keeps a removed replica for a while, so its own count falls late.
+      long remaining = regions.stream()
+          .filter(region -> region.descriptor().peerOn(new StoreId(id)).isPresent())
+          .count();
+      add(Severity.NOTICE, name + " is draining: " + remaining + " replicas remain", why);
     } else if (stores.state(id) == StoreState.MAINTENANCE) {
       add(
           Severity.NOTICE,
@@ -186,7 +188,7 @@ final class Problems {
       add(
           Severity.WARNING,
           name + " at " + store.getStore().getClientAddress() + " has sent no heartbeat for "
-              + store.getSilenceMs() / 1_000 + " s",
+              + store.getSilenceMs() / 1_000 + " s: start it again, or drain it if it is lost",
           why);
       return;
     }

@@ -271,7 +271,7 @@ class ConsolePageIT {
       button(page, "New key …").click();
       field(page, "Key").fill("new'key");
       field(page, "Value").fill("v1");
-      assertThat(dialog(page).locator("code")).hasText("quorate put 'new'\\''key' v1");
+      assertThat(dialog(page).locator("code")).containsText("quorate txn --when");
       button(page, "Put").click();
       assertThat(page.locator(".detail h2")).hasText("new'key");
       assertThat(events.filter(new Locator.FilterOptions().setHasText("new'key")))
@@ -308,7 +308,7 @@ class ConsolePageIT {
       assertThat(rows).hasCount(1);
       assertThat(rows).containsText("deploy");
       String lease = Long.toHexString(session.id());
-      page.getByTitle("Revoke lease " + lease).click();
+      rows.getByTitle("Revoke lease " + lease).click();
       button(page, "Revoke").click();
       assertThat(rows).hasCount(0);
     } finally {
@@ -353,6 +353,7 @@ class ConsolePageIT {
       cluster.killStore(3);
       Locator problem = page.locator(".problems li")
           .filter(new Locator.FilterOptions().setHasText("has sent no heartbeat"));
+      assertThat(problem).containsText("start it again, or drain it");
       assertThat(problem.locator("code")).hasText("quorate store why 3");
       assertThat(page.locator("main h1")).containsText("2 of 3 stores up");
       cluster.startStore(3);
@@ -459,6 +460,13 @@ class ConsolePageIT {
       page.locator(".lines .row").first().click();
       assertThat(page.locator(".reasons")).containsText("Only users with the role root");
       assertThat(button(page, "Merge …")).isDisabled();
+
+      page.navigate(console.url() + "#/heat");
+      assertThat(page.locator("main")).containsText("Only the cluster root sees the heat map");
+      page.navigate(console.url() + "#/regions");
+      assertThat(page.locator(".lines")).containsText("(hidden)");
+      assertThat(page.locator(".lines")).not().containsText("m n");
+      page.locator(".lines .row").first().click();
 
       button(page, "Log out").click();
       logIn(page, "root", "root's secret");

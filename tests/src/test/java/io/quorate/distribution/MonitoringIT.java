@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.CommandRun;
+import io.quorate.cli.Launcher;
 import io.quorate.testing.FreeBase;
 import io.quorate.testing.StartsProcesses;
 import java.io.IOException;
@@ -18,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares the dashboards and alert rules of the archive with what its processes export. */
+/** Compares the dashboards and alert rules of the archive with what a server exports. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @StartsProcesses
 class MonitoringIT {
@@ -40,40 +41,48 @@ class MonitoringIT {
   private static final Pattern ALERT =
       Pattern.compile("(?ms)^      - alert: (\\w+)$(.*?)(?=^ {2,6}- |\\z)");
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private UnpackedArchive archive;
-  private Path cluster;
+  private Process server;
   private Set<String> exported;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
     archive = UnpackedArchive.in(Files.createDirectory(directory.resolve("archive")));
-    cluster = directory.resolve("cluster");
     int port = FreeBase.port();
-    UnpackedArchive.Ended started = archive.quorate(
-        "cluster",
-        "start",
-        "--dir",
-        cluster.toString(),
-        "--stores",
-        "1",
-        "--base-port",
-        Integer.toString(port),
-        "--split-keys",
-        "m");
-    assertThat(started.exitCode()).as(started.output()).isZero();
+    String tls = Path.of("../client-sdk/src/test/resources/tls").toAbsolutePath() + "/ec.";
+    server = Launcher.start(
+        Launcher.quickStart(),
+        List.of(
+            "server",
+            "run",
+            "--name=m1",
+            "--memory=512MiB",
+            "--data-dir=" + directory.resolve("m1"),
+            "--split-keys=m",
+            "--listen-client-urls=https://127.0.0.1:" + port,
+            "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
+            "--metrics-listen=127.0.0.1:" + (port + 2),
+            "--cert-file=" + tls + "crt",
+            "--key-file=" + tls + "key"),
+        directory.resolve("server.log"));
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            CommandRun.of("put", "k", "v", "--pd=127.0.0.1:" + port, "--cacert=" + tls + "crt")
+                    .exitCode()
+                == 0);
     // The first round of scheduling registers the counters of operators.
     await()
         .atMost(TIMEOUT)
-        .until(() -> scrape(port + 4).contains("quorate_pd_operators_ended_total"));
-    exported = new TreeSet<>(scrape(port + 3));
-    exported.addAll(scrape(port + 4));
+        .until(() -> scrape(port + 2).contains("quorate_pd_operators_ended_total"));
+    exported = scrape(port + 2);
   }
 
   @AfterAll
-  void stop() throws Exception {
-    archive.quorate("cluster", "stop", "--dir", cluster.toString());
+  void stop() throws InterruptedException {
+    server.destroyForcibly().waitFor();
   }
 
   private static Set<String> scrape(int port) throws IOException, InterruptedException {

@@ -160,6 +160,24 @@ class EtcdApiIT {
     assertThat(sum.getMore()).isFalse();
   }
 
+  /** Kubernetes stops reading when its page is full, and takes the revision from that message. */
+  @Test
+  void theLastKeysOfAStreamedPageCarryItsRevision() {
+    var kv = KVGrpc.newBlockingStub(first);
+    for (int i = 0; i < 5; i++) {
+      kv.put(put("paged/" + i, "v"));
+    }
+    for (int limit : List.of(3, 5, 9)) {
+      List<RangeStreamResponse> parts = new ArrayList<>();
+      kv.rangeStream(prefix("paged/").setLimit(limit).build()).forEachRemaining(parts::add);
+      RangeResponse last = parts.getLast().getRangeResponse();
+      assertThat(last.getKvsCount()).isPositive();
+      assertThat(last.getHeader().getRevision()).isPositive();
+      assertThat(last.getCount()).isEqualTo(5);
+      assertThat(last.getMore()).isEqualTo(limit < 5);
+    }
+  }
+
   @Test
   void streamedCountIsOneResponse() {
     RangeRequest all = RangeRequest.newBuilder()

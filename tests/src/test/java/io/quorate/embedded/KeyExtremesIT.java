@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.CommandRun;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.BlockingWatch;
 import io.quorate.client.typed.Codecs;
@@ -12,9 +13,11 @@ import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,17 +28,12 @@ class KeyExtremesIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void rangesFromTheStartIncludeTheByteZero(boolean borderAtIt) throws InterruptedException {
-    try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start()) {
+  void rangesFromTheStartIncludeTheByteZero(boolean borderAtIt, @TempDir Path directory)
+      throws InterruptedException {
+    String[] borders = borderAtIt ? new String[] {"\0"} : new String[0];
+    try (EmbeddedCluster cluster =
+        EmbeddedCluster.builder().stores(1).splitKeys(borders).start()) {
       BlockingClient kv = cluster.client().blocking();
-      if (borderAtIt) {
-        cluster
-            .client()
-            .placement()
-            .admin()
-            .split(List.of(SMALLEST), /* scatter= */ false)
-            .join();
-      }
       long revision = kv.put(SMALLEST, OTHER).revision();
       kv.put(OTHER, OTHER);
       TypedView<Bytes, Bytes> view =
@@ -57,6 +55,9 @@ class KeyExtremesIT {
               })
               .value())
           .isEqualTo(2);
+      String pd = "--pd=" + cluster.pdAddresses();
+      String backup = directory.resolve("backup").toString();
+      assertThat(CommandRun.of("backup", backup, pd).exitCode()).isZero();
       assertThat(view.deleteRange(all)).isEqualTo(2);
       kv.putAll(Map.of(SMALLEST, OTHER, OTHER, OTHER));
       assertThat(view.transact(tx -> tx.deleteRange(all)).value()).isEqualTo(2);

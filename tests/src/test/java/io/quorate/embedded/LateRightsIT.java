@@ -20,6 +20,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionLimits;
@@ -38,6 +39,7 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -49,6 +51,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A request of etcd's API is admitted, waits for a lock or a leader, and continues after users have
@@ -117,6 +120,43 @@ class LateRightsIT {
 
     assertThat(values().equals(List.of(HOLDER, HOLDER)))
         .isEqualTo(kind == Kind.TXN_THAT_ONLY_READS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPreparedTransactionCommitsOnlyWithItsPermission(boolean revoked) throws Exception {
+    String user = "user" + USERS.incrementAndGet();
+    Users.add(root, user, "READWRITE");
+    root.blocking().putAll(Map.of(LEFT, HOLDER, RIGHT, HOLDER));
+    CompletableFuture<Void> prepared = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    try (QuorateClient late = QuorateClient.open(asRoot(cluster)
+        .withCredentials(Credentials.user(user, "secret"))
+        .withTransactions(TransactionLimits.defaults().withLockTtl(TIMEOUT))
+        .withCommitSteps(step -> {
+          if (step instanceof CommitStep.Stamp) {
+            prepared.complete(null);
+            release.join();
+          }
+          return true;
+        }))) {
+      CompletableFuture<?> commit =
+          late.txn().then(TxnOp.put(LEFT, LEFT), TxnOp.put(RIGHT, RIGHT)).commit();
+      try {
+        prepared.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        Users.administer(
+            root,
+            (revoked ? "role_delete {role: '%s'}" : "role_add {name: 'beside-%s'}")
+                .formatted(user));
+      } finally {
+        release.complete(null);
+      }
+      assertThat(commit
+              .handle((result, failure) -> failure instanceof RefusedException)
+              .join())
+          .isEqualTo(revoked);
+    }
+    assertThat(values()).isEqualTo(revoked ? List.of(HOLDER, HOLDER) : List.of(LEFT, RIGHT));
   }
 
   @Test

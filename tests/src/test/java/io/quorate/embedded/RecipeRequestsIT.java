@@ -222,7 +222,7 @@ class RecipeRequestsIT {
   @Test
   void workersOfSeveralClientsReceiveEachItemOnceAndInOrder() {
     for (int i = 10; i < 90; i++) {
-      put("divided/" + i, "");
+      within(new WorkQueue(base, utf8("divided")).put(Bytes.EMPTY));
     }
     List<QuorateClient> clients =
         Stream.generate(() -> QuorateClient.open(base.config())).limit(4).toList();
@@ -254,7 +254,7 @@ class RecipeRequestsIT {
     for (Throwable cause : List.of(noMemory, compacted)) {
       client.refuseWatches(cause);
       first.close();
-      put("behind/0", "x".repeat(1_500_000));
+      put("behind/" + "0".repeat(16) + "-" + "0".repeat(16), "x".repeat(1_500_000));
       CompletableFuture<WorkQueue.Item> late = queue.take(session);
       client.allowWatches();
       assertThat(within(late).value().length()).isEqualTo(1_500_000);

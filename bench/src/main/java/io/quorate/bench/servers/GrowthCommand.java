@@ -81,6 +81,7 @@ public final class GrowthCommand implements Callable<Integer> {
     try (ScratchDirectory scratch =
             new ScratchDirectory(Files.createTempDirectory("quorate-growth"));
         ServerProcesses servers = new ServerProcesses(scratch.path(), options.basePort())) {
+      servers.enableMetrics();
       servers.startInitial(options.program());
       Properties connection = new Properties();
       connection.setProperty(ConnectionOptions.PD, servers.initialAddresses());

@@ -38,6 +38,7 @@ public final class ServerProcesses implements AutoCloseable {
   private final Map<Integer, Process> processes = new ConcurrentSkipListMap<>();
   private final Path directory;
   private final int basePort;
+  private volatile boolean withMetrics;
 
   public ServerProcesses(Path directory, int basePort) {
     this.directory = directory;
@@ -60,6 +61,9 @@ public final class ServerProcesses implements AutoCloseable {
             + IntStream.range(0, INITIAL)
                 .mapToObj(each -> name(each) + "=" + url(advertisedPort.applyAsInt(each)))
                 .collect(Collectors.joining(","))));
+    if (withMetrics) {
+      command.add("--listen-metrics-urls=" + url(metricsPort(server)));
+    }
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log(server).toFile()));
@@ -152,7 +156,7 @@ public final class ServerProcesses implements AutoCloseable {
    */
   double metric(String name) {
     return processes.keySet().stream()
-        .mapToDouble(server -> page(server, "/metrics")
+        .mapToDouble(server -> page(url(metricsPort(server)) + "/metrics")
             .orElse("")
             .lines()
             .filter(line -> line.startsWith(name))
@@ -164,9 +168,12 @@ public final class ServerProcesses implements AutoCloseable {
 
   /** Returns an empty value unless the server responds with success. */
   private Optional<String> page(int server, String path) {
+    return page("http://" + address(server) + path);
+  }
+
+  private static Optional<String> page(String url) {
     try {
-      URLConnection connection =
-          URI.create("http://" + address(server) + path).toURL().openConnection();
+      URLConnection connection = URI.create(url).toURL().openConnection();
       connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
       connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
       try (InputStream body = connection.getInputStream()) {
@@ -196,6 +203,15 @@ public final class ServerProcesses implements AutoCloseable {
 
   public int peerPort(int server) {
     return basePort + 2 * server + 1;
+  }
+
+  /** Gives each server that starts later a port for {@link #metric}. */
+  void enableMetrics() {
+    withMetrics = true;
+  }
+
+  private int metricsPort(int server) {
+    return basePort + 20 + server;
   }
 
   public static String name(int server) {

@@ -92,6 +92,7 @@ final class YcsbProperties {
     Rule any = new Rule("a text", false, value -> true);
     add(rules, any, "fieldnameprefix");
     new ConnectionOptions().properties().keySet().forEach(name -> rules.put(name, any));
+    rules.put(ConnectionOptions.NAMESPACE, any);
     return Map.copyOf(rules);
   }
 

@@ -378,10 +378,7 @@ final class MemberOperator {
     stopping.lock();
     try {
       awaitReady();
-      if (endpoints
-          .read(server.address(), "/metrics")
-          .filter(text -> text.contains("quorate_pd_"))
-          .isEmpty()) {
+      if (!runsPlacementDriver(server)) {
         throw new IllegalStateException(server.name() + " is a voter without a placement driver");
       }
       removeMember(server);
@@ -390,6 +387,14 @@ final class MemberOperator {
     }
     remove(server);
     expectRefusal(started, TOKEN, "permanently removed");
+  }
+
+  private boolean runsPlacementDriver(Server server) {
+    try (QuorateClient client = QuorateClient.connect(machines.clientAddress(server.address()))) {
+      return client.placement().members().join().getMembersList().stream()
+          .anyMatch(
+              member -> machines.peerUrl(server.address()).endsWith("//" + member.getAddress()));
+    }
   }
 
   private void expectRefusal(Server server, String token, String words) {

@@ -29,7 +29,10 @@ public final class ConnectionOptions {
 
   private static final String TIMEOUT = "quorate.timeout";
   private static final String USER = "quorate.user";
-  private static final String NAMESPACE = "quorate.namespace";
+
+  /** The one property that {@link #properties} can lack. */
+  public static final String NAMESPACE = "quorate.namespace";
+
   private static final String DEFAULT_TIMEOUT = "10s";
 
   @Option(

@@ -20,6 +20,13 @@ function owner({ region, regions, leader_store: leader }) {
   return `region ${region}${leader ? `, led by store ${leader}${server(leader)}` : ', without a leader'}`;
 }
 
+const ONLY_ROOT = 'Only the cluster root sees the heat map, because it shows the keys of all users.';
+
+function reasonForNoRows({ rows, columns }) {
+  if (!columns.length) return 'The first values appear half a minute after the placement driver has started to lead.';
+  return rows.length ? 'Nothing is read or written now.' : ONLY_ROOT;
+}
+
 export function open(main, at, { failed, recovered }) {
   const names = Object.keys(METRICS);
   let metric = sessionStorage.getItem('quorate.metric') ?? names[0];
@@ -109,9 +116,9 @@ export function open(main, at, { failed, recovered }) {
       { title: 'Keys', cell: row => storedRange(row.start, row.end, row.regions) },
       { title: METRICS[metric].title, align: 'right', cell: row => write(row.load) },
       { title: 'Region', cell: row => row.region === undefined ? owner(row) : el('a', { href: `#/regions/${row.region}` }, owner(row)) },
-    ], rows, data.columns.length ? 'Nothing is read or written now.' : 'The first values appear half a minute after the placement driver has started to lead.'));
+    ], rows, reasonForNoRows(data)));
     recovered();
-  }, 10000, failed);
+  }, 10000, failure => failure.status === 403 ? fill(busiest, el('p.dim', {}, ONLY_ROOT)) : failed(failure));
   return {
     redraw: () => data && map.show(data),
     close() {

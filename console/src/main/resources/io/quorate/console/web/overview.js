@@ -25,6 +25,7 @@ function problems(all) {
 }
 
 function space(store) {
+  if (!store.capacity_bytes) return '–';
   const disk = store.used_bytes + store.available_bytes;
   const bar = el('meter', { min: 0, max: disk || 1, value: store.used_bytes, title: `${size(store.available_bytes)} free` });
   return [bar, size(store.used_bytes), el('span.dim', {}, ` · ${size(store.available_bytes)} free`)];

@@ -16,8 +16,9 @@ function facts(store) {
     ['State', storeState(store)],
     ['Addresses', `clients ${store.clients}, stores ${store.peers}`],
     labels(store) && ['Labels', labels(store)],
-    ['Regions', `${count(store.regions)} replicas, ${count(store.leaders)} leaders`],
-    ['Disk', `${size(store.used_bytes)} used, ${size(store.available_bytes)} free`],
+    // A tenant receives no sizes and counts of a store.
+    store.capacity_bytes > 0 && ['Regions', `${count(store.regions)} replicas, ${count(store.leaders)} leaders`],
+    store.capacity_bytes > 0 && ['Disk', `${size(store.used_bytes)} used, ${size(store.available_bytes)} free`],
     store.uptime_ms > 0 && ['Up for', duration(store.uptime_ms)],
     roundTrips(store) && ['Round trips', roundTrips(store)],
     ['Last heartbeat', `${duration(store.silence_ms)} ago`],

@@ -304,7 +304,8 @@ public final class BackupLoop {
         // regions change during the listing.
         if (end.isEmpty() || (!end.startsWith(prefix) && end.compareTo(prefix) > 0)) {
           more = false;
-        } else if (end.compareTo(prefix.concat(from)) > 0) {
+        } else if (end.compareTo(prefix.concat(from.isEmpty() ? from.next() : from)) > 0) {
+          // No key is smaller than the byte 00, so a border there ends no range.
           Bytes own = end.slice(prefix.length(), end.length());
           parts.add(KeyRange.of(from, own));
           from = own;

@@ -8,6 +8,7 @@ import io.quorate.client.placement.Located;
 import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.TargetHistory;
 import io.quorate.model.Bytes;
+import io.quorate.model.TxnValidation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -62,6 +63,9 @@ final class RestoredHistory {
     // A watch may have resumed on a replica that was created after the last batch. Restoring a key
     // again writes nothing, but ends the watches of its region.
     for (Located located : client.placement().listRegions().join()) {
+      if (TxnValidation.isKeyMissing(located.region().range())) {
+        continue;
+      }
       List<KeyValue> oneKey = client
           .range(located.region().range(), RangeOptions.DEFAULT.withLimit(1).withoutCount())
           .join()

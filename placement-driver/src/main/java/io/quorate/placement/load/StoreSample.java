@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * Data and load of one store during a slice. Immutable.
  *
  * @param readKeys per second, from the regions that it leads
- * @param writtenKeys per second, to all its replicas
+ * @param writtenKeys per second, to the regions that it leads
  */
 record StoreSample(long store, long dataBytes, float readKeys, float writtenKeys) {
   /** Sums up the regions for each of the stores, ordered by id. */
@@ -29,7 +29,7 @@ record StoreSample(long store, long dataBytes, float readKeys, float writtenKeys
             (store, sum) -> sum.plus(
                 region.approximateBytes(),
                 leads ? region.load().readKeys() : 0,
-                region.load().writtenKeys()));
+                leads ? region.load().writtenKeys() : 0));
       }
     }
     return List.copyOf(sums.values());

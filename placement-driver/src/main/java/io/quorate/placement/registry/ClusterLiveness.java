@@ -188,7 +188,14 @@ final class ClusterLiveness {
         .setSilenceMs(silence.toMillis())
         .setUnresponsive(
             !connected || silence.compareTo(limits.disconnectedAfter().dividedBy(3)) > 0);
-    heartbeatTracker.stores().stats(store.id()).ifPresent(status::setStats);
+    heartbeatTracker
+        .stores()
+        .stats(store.id())
+        // The last heartbeat of a retired store can be older than the removal of its replicas.
+        .map(stats -> store.state() == StoreDescriptor.State.RETIRED
+            ? stats.toBuilder().clearRegionCount().clearLeaderCount().build()
+            : stats)
+        .ifPresent(status::setStats);
     return status.build();
   }
 

@@ -154,6 +154,11 @@ public final class RegistryHost {
     if (absorbed.isEmpty() && now.stores().equals(storesReported)) {
       return;
     }
+    for (StoreId store : now.stores().keySet()) {
+      if (!storesReported.containsKey(store)) {
+        heartbeatTracker.stores().joined(store, nanoTime.getAsLong());
+      }
+    }
     storesReported = now.stores();
     lines.forEach((store, line) -> line.sink.send(response(now, store, line).build()));
     absorbed.forEach(watchers::offer);

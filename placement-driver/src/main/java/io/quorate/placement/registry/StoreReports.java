@@ -44,6 +44,10 @@ public final class StoreReports {
 
   private final long openedNanos;
   private final Map<StoreId, StoreReport> stores = new HashMap<>();
+
+  /** When each store that is not older than the leader's term has joined. */
+  private final Map<StoreId, Long> joinedNanos = new HashMap<>();
+
   /** Replicas of each store whose data differs from their leaders', as last reported. */
   private final Map<StoreId, Map<RegionId, Long>> corruptReplicas = new HashMap<>();
 
@@ -221,17 +225,29 @@ public final class StoreReports {
     return stores.containsKey(store);
   }
 
-  /** Returns the time since the store's last heartbeat, or since the start of the leader's term. */
+  /**
+   * Returns the time since the store's last heartbeat, its join, or the start of the leader's term.
+   */
   public Duration silence(StoreId store, long nowNanos) {
     StoreReport reported = stores.get(store);
     return Duration.ofNanos(
-        nowNanos - (reported == null ? openedNanos : reported.lastReceivedNanos()));
+        nowNanos - (reported == null ? knownSince(store) : reported.lastReceivedNanos()));
+  }
+
+  /** Records that a store has joined, so that the time before does not count as its silence. */
+  void joined(StoreId store, long nowNanos) {
+    joinedNanos.putIfAbsent(store, nowNanos);
+  }
+
+  private long knownSince(StoreId store) {
+    return joinedNanos.getOrDefault(store, openedNanos);
   }
 
   /** Like {@link #silence}, but heartbeats with a stalled disk do not count. */
   Duration outage(StoreId store, long nowNanos) {
     StoreReport reported = stores.get(store);
-    return Duration.ofNanos(nowNanos - (reported == null ? openedNanos : reported.workingNanos()));
+    return Duration.ofNanos(
+        nowNanos - (reported == null ? knownSince(store) : reported.workingNanos()));
   }
 
   /** Returns the stores that are in service and sent a heartbeat recently, ordered by id. */

@@ -249,6 +249,12 @@ public final class ReplicaChecker implements Scheduler {
                   + " store is up: see that store's log. It counts as lost after max-store-down-time");
         }
       }
+      for (Peer peer : peers) {
+        if (!isOn(peer, StoreView::isUp)) {
+          return SchedulingDecision.nothing(() -> "the store of " + peer
+              + " does not respond: 'quorate store why " + peer.store() + "' says what to do");
+        }
+      }
       return better(region);
     }
 

@@ -1,12 +1,14 @@
 package io.quorate.placement.schedule;
 
 import io.quorate.model.Peer;
+import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,9 @@ public final class SchedulingDiagnostics {
         + (store.stopping() ? ", stopping or not reached" : ""));
     lines.add("counts " + tally.replicas() + " replicas with " + tally.bytes() / (1 << 20)
         + " MiB, leads " + tally.leaders() + ", including operators in progress");
+    if (store.isMeantToServe() && store.liveness() != StoreDescriptor.State.UP) {
+      lines.add(advice(scheduleConfig, store));
+    }
     if (store.saturation().isSaturated()) {
       lines.add(String.format(
           Locale.ROOT,
@@ -73,6 +78,18 @@ public final class SchedulingDiagnostics {
       lines.addAll(remaining(view, scheduleConfig, store));
     }
     return lines;
+  }
+
+  private static String advice(ScheduleConfig scheduleConfig, StoreView store) {
+    long seconds =
+        TimeUnit.NANOSECONDS.toSeconds(scheduleConfig.nanos(Setting.MAX_STORE_DOWN_TIME));
+    return "what to do: start it again. If it is lost, run 'quorate store drain " + store.id()
+        + "'. PD "
+        + (store.isGivenUp()
+            ? "is recreating its replicas on other stores"
+            : "recreates its replicas on other stores by itself after " + seconds
+                + " s without a heartbeat (max-store-down-time)")
+        + ", if enough stores remain";
   }
 
   private static String why(ClusterView view, SchedulingDecision decision) {
@@ -108,7 +125,7 @@ public final class SchedulingDiagnostics {
     List<String> lines = new ArrayList<>();
     ReplicaChecker checker = new ReplicaChecker();
     int[] held = view.held(view.indexOf(store.id()));
-    if (store.store().state() == io.quorate.model.StoreDescriptor.State.MAINTENANCE) {
+    if (store.store().state() == StoreDescriptor.State.MAINTENANCE) {
       lines.add("its replicas are kept during maintenance and not recreated elsewhere; it leads "
           + view.led(view.indexOf(store.id())).length);
       return lines;

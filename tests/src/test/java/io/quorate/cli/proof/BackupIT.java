@@ -153,6 +153,8 @@ class BackupIT {
       assertThat(new RestoreLoop(client, backup, 2, 0, true, text -> {}).run().keys())
           .as("again, over what is there already")
           .isEqualTo(expected.size());
+      long restoredAt = client.snapshot().join().revision();
+
       // The restored lease works like any other: its revocation deletes exactly its keys.
       client.leases().revoke(leased).join();
       long left = expected.stream().filter(kv -> kv.lease() != leased).count();
@@ -160,13 +162,13 @@ class BackupIT {
       assertThat(client.count(KeyRange.ALL).join()).isEqualTo(left);
 
       long first = client.put(key(0), Bytes.utf8("new")).join().revision();
-      assertThat(first).isGreaterThan(revision + 1);
+      assertThat(first).isGreaterThan(revision + 1_000_000_000);
       KeyValue again = client.get(key(0)).join().orElseThrow();
       expected.stream().filter(kv -> kv.key().equals(key(0))).findFirst().ifPresent(old -> {
         assertThat(again.createRevision()).isEqualTo(old.createRevision());
         assertThat(again.version()).isEqualTo(old.version() + 1);
       });
-      assertThat(at(client, revision + 1)).isEqualTo(expected);
+      assertThat(at(client, restoredAt)).isEqualTo(expected);
       assertThatThrownBy(() ->
               client.range(KeyRange.ALL, RangeOptions.DEFAULT.at(revision)).join())
           .isInstanceOf(CompletionException.class)

@@ -224,8 +224,10 @@ class UnfinishedRestoreIT {
       cluster.client().placement().history().raiseRevision(10_000).join();
       cluster.client().namespaces().create("shop").join();
       QuorateClient shop = cluster.client().namespace("shop");
-      assertThatThrownBy(restore(Source.killed(900), shop)::run).hasMessage("killed");
       addUser(shop, "restored");
+      assertThatThrownBy(restore(Source.killed(900), shop)::run).hasMessage("killed");
+      assertThatThrownBy(() -> addUser(shop, "intruder"))
+          .hasMessageContaining("cannot change while a restore");
 
       IncompleteCopy.discard(shop, line -> {});
 

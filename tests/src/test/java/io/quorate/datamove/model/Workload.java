@@ -202,7 +202,7 @@ final class Workload {
     long revision = page.revision();
     List<Entry<Bytes, Bytes>> paged = new ArrayList<>(page.entries());
     while (page.nextToken().isPresent()) {
-      page = view.page(scan.after(page.nextToken().get()));
+      page = view.page(scan.after(page.nextToken().get()).atTokenRevision());
       paged.addAll(page.entries());
     }
     List<KeyValue> iterated = new ArrayList<>();

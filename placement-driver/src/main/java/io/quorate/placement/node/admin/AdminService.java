@@ -144,6 +144,10 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
     if (refusal.isEmpty() && request.getKeysCount() > SPLIT_KEYS_MAX) {
       refusal = Optional.of(invalid("one request may contain at most " + SPLIT_KEYS_MAX + " keys"));
     }
+    if (refusal.isEmpty() && request.getKeysList().contains(Bytes.EMPTY.next().toByteString())) {
+      refusal =
+          Optional.of(invalid("no key is smaller than the byte 00: leave out this split key"));
+    }
     if (refusal.isPresent()) {
       respond(out, response.setError(refusal.get()).build());
       return;
