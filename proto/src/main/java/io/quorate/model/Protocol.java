@@ -97,10 +97,10 @@ public final class Protocol {
   public static final int GC_AT_SAFE_POINT = 8;
 
   /**
-   * A reservation ends this long after its last renewal. So a client that dies with one delays
-   * others by at most this time.
+   * A reservation ends this long after it was granted, whatever its owner does. So no client delays
+   * the writes of others for longer.
    */
-  public static final int MAX_RESERVATION_MILLIS = 3000;
+  public static final int MAX_RESERVATION_MILLIS = 2000;
 
   /**
    * Feature level from which a revocation closes its lease in all regions before it deletes a key.

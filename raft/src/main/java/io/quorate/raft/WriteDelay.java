@@ -18,8 +18,6 @@ public enum WriteDelay {
   COMPACTIONS,
   /** A range with its keys is being deleted. */
   RANGE_DELETION,
-  /** A transaction has reserved its keys. */
-  RESERVATION,
   /** The leader's disk is behind those of its followers. */
   LEADER_DISK,
   /** A new replica must catch up with the log. */

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.BulkImport;
@@ -10,12 +11,13 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.call.Priority;
-import io.quorate.client.txn.TransactionLimits;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,9 +53,8 @@ class BusyClientIT {
   @BeforeAll
   static void start() {
     cluster = EmbeddedCluster.builder().stores(1).start();
-    client = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
-        .withTimeouts(TIMEOUT, Duration.ofSeconds(10))
-        .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofMillis(450))));
+    client = QuorateClient.open(
+        ClientConfig.of(cluster.pdAddresses()).withTimeouts(TIMEOUT, Duration.ofSeconds(10)));
     writer = CompletableFuture.runAsync(
         () -> {
           while (!STOPPED.get()) {
@@ -127,7 +128,7 @@ class BusyClientIT {
   }
 
   @Test
-  void aFunctionThatOutlastsItsReservationCommits() {
+  void aFunctionWithinItsReservationCommits() {
     Executor slowly = CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS);
 
     var committed = client.transact(transaction -> transaction
@@ -140,5 +141,31 @@ class BusyClientIT {
             slowly));
 
     assertThat(committed).succeedsWithin(TIMEOUT);
+  }
+
+  /** Each run of the function waits for a put of the key that it has read. */
+  @Test
+  void aSlowFunctionFailsAndDelaysNoWriter() {
+    Bytes key = utf8("slow/read");
+    Duration timeout = Duration.ofMillis(3L * Protocol.MAX_RESERVATION_MILLIS);
+    Executor slowly = CompletableFuture.delayedExecutor(
+        Protocol.MAX_RESERVATION_MILLIS + 100, TimeUnit.MILLISECONDS);
+    assertThatThrownBy(() -> client
+            .blocking()
+            .transact(
+                transaction -> {
+                  transaction.put(
+                      utf8("sum"),
+                      utf8(Integer.toString(
+                          transaction.range(KeyRange.prefix(utf8("slow/"))).size())));
+                  return client
+                      .put(key, VALUE)
+                      .thenApplyAsync(put -> put, slowly)
+                      .join();
+                },
+                timeout))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("make the function faster");
+    assertThat(client.blocking().get(utf8("sum"))).isEmpty();
   }
 }

@@ -55,6 +55,12 @@ record Attempt(
         : this;
   }
 
+  /** Creates a next run that neither waits for keys nor reserves them. */
+  Attempt withoutClaims(Bytes nextId) {
+    return new Attempt(
+        number + 1, since, nextId, new TreeMap<>(), Reserved.NOTHING, ticket, authorization);
+  }
+
   /** Creates the next run after a conflict. */
   Attempt after(ConflictException met, Bytes nextId) {
     List<KeyRange> lost = lost(met);

@@ -1,10 +1,8 @@
 package io.quorate.client.txn;
 
 import io.quorate.client.txn.LockRequests.Reserve;
-import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,21 +45,6 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
             ttlMillis,
             0),
         deadlineNanos);
-  }
-
-  /** Renews the reservation of an attempt until its function has ended, or until the deadline. */
-  void keep(Attempt attempt, CompletableFuture<?> function, long deadlineNanos) {
-    if (attempt.reserved().isEmpty()
-        || function.isDone()
-        || deadlineNanos - System.nanoTime() <= 0) {
-      return;
-    }
-    CompletableFuture<Void> timer = requests.pause(
-        TimeUnit.MILLISECONDS.toNanos(Math.min(ttlMillis, Protocol.MAX_RESERVATION_MILLIS) / 3));
-    Futures.onComplete(function, (value, failure) -> timer.cancel(false));
-    Futures.ignore(timer
-        .thenCompose(due -> renew(attempt, attempt, deadlineNanos))
-        .thenAccept(kept -> keep(attempt, function, deadlineNanos)));
   }
 
   private CompletableFuture<Void> acquire(Attempt attempt, long deadlineNanos) {

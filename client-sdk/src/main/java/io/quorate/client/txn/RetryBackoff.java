@@ -43,11 +43,6 @@ record RetryBackoff(
     return new RangeReserver(requests, resolver, limits.lockTtl().toMillis());
   }
 
-  /** Keeps the keys of an attempt reserved while its function runs. */
-  void keepReserved(Attempt attempt, CompletableFuture<?> function, long deadlineNanos) {
-    reserver().keep(attempt, function, deadlineNanos);
-  }
-
   /** Returns the next attempt when it may start. Fails if there is none. */
   CompletableFuture<Attempt> after(Attempt failed, ConflictException met, long deadlineNanos) {
     leaveQueues(failed);
@@ -82,6 +77,17 @@ record RetryBackoff(
             end(next);
           }
         });
+  }
+
+  /**
+   * Returns the attempt after one whose function has outlasted a reservation. It reserves nothing,
+   * since that would only delay others.
+   */
+  CompletableFuture<Attempt> afterSlow(Attempt failed, ConflictException met, long deadlineNanos) {
+    end(failed);
+    return failed.number() >= limits.attempts() || deadlineNanos - System.nanoTime() <= 0
+        ? CompletableFuture.failedFuture(notCommitted(failed, met.conflict()))
+        : CompletableFuture.completedFuture(failed.withoutClaims(requests.newId()));
   }
 
   private static UnavailableException notCommitted(Attempt failed, Conflict last) {

@@ -11,6 +11,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -41,6 +43,12 @@ import java.util.stream.Stream;
  * is one entry of its log, on the condition that its reads have not changed. All others use a Coordinator.
  */
 public final class TransactionClient {
+  private static final long RESERVATION_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(Protocol.MAX_RESERVATION_MILLIS);
+  private static final String TOO_SLOW =
+      " ms, and others changed what it had read. A transaction holds off writers for at most "
+          + Protocol.MAX_RESERVATION_MILLIS
+          + " ms: make the function faster, or read from a snapshot";
 
   private static final int YIELDING_ATTEMPTS = 4;
 
@@ -116,14 +124,32 @@ public final class TransactionClient {
       Function<Transaction, CompletableFuture<T>> body, Attempt attempt, long deadlineNanos) {
     return begin(attempt, deadlineNanos).thenCompose(transaction -> {
       Attempt started = attempt.at(transaction.start());
+      long began = System.nanoTime();
       CompletableFuture<T> function = body.apply(transaction);
-      retryBackoff.keepReserved(started, function, deadlineNanos);
+      CompletableFuture<Long> took = function.handle((value, failure) -> System.nanoTime() - began);
       return function
           .thenCompose(value -> commit(transaction, started, deadlineNanos)
               .thenApply(revision -> new Committed<>(value, revision, started.number())))
-          .exceptionallyCompose(failure ->
-              again(started, failure, deadlineNanos, next -> attempt(body, next, deadlineNanos)));
+          .exceptionallyCompose(failure -> took.thenCompose(nanos -> nanos > RESERVATION_NANOS
+                  && Futures.cause(failure) instanceof ConflictException conflict
+              ? retryBackoff
+                  .afterSlow(started, conflict, deadlineNanos)
+                  .thenCompose(next -> attempt(body, next, deadlineNanos))
+                  .exceptionallyCompose(
+                      last -> CompletableFuture.failedFuture(tooSlow(last, nanos)))
+              : again(
+                  started, failure, deadlineNanos, next -> attempt(body, next, deadlineNanos))));
     });
+  }
+
+  /** Adds the cause to the failure of a transaction that has run out of time. */
+  private static Throwable tooSlow(Throwable failure, long functionNanos) {
+    return Futures.cause(failure) instanceof UnavailableException late
+            && !late.isClusterReplaced()
+            && !String.valueOf(late.getMessage()).contains(TOO_SLOW)
+        ? new UnavailableException(late.getMessage() + ". Its function took "
+            + TimeUnit.NANOSECONDS.toMillis(functionNanos) + TOO_SLOW)
+        : failure;
   }
 
   private <T> CompletableFuture<T> again(

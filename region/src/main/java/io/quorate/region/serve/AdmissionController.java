@@ -230,8 +230,7 @@ final class AdmissionController {
       new NamedWait(WriteDelay.PLACEMENT_DRIVER, this::waitsForRevision),
       new NamedWait(WriteDelay.SIZE_CHECK, this::waitsForSizeCheck),
       new NamedWait(WriteDelay.COMPACTIONS, this::waitsForThrottle),
-      new NamedWait(WriteDelay.RANGE_DELETION, this::waitsForDeletion),
-      new NamedWait(WriteDelay.RESERVATION, this::waitsForReservation));
+      new NamedWait(WriteDelay.RANGE_DELETION, this::waitsForDeletion));
 
   /**
    * Takes a write through the waits from the given one on. The checks follow without a pause, so
@@ -340,10 +339,6 @@ final class AdmissionController {
     return paths.deletions().delay(call, resume);
   }
 
-  private boolean waitsForReservation(Call call, Command command, Runnable resume) {
-    return paths.lockWaits().delay(call, resume);
-  }
-
   /**
    * Returns whether the region or its store holds too many locks or transaction records to accept
    * another prewrite.
@@ -396,7 +391,8 @@ final class AdmissionController {
   }
 
   private boolean mayLock(Call call, Command command) {
-    Optional<Refusal> conflict = queueConflict(call, command);
+    Optional<Refusal> conflict =
+        queueConflict(call, command).or(() -> paths.lockWaits().checkReserved(call));
     if (isFull(command)) {
       call.fail(context.errors().busy("the region or its store holds too many transaction locks"));
     } else {

@@ -11,6 +11,9 @@ public final class Claim {
   /** The age of a transaction that waits while it holds locks. Others may wait for these. */
   public static final long HOLDS_LOCKS = 1;
 
+  /** The age of a write that has met a reservation. It comes before the next reservation. */
+  public static final long MET_RESERVATION = 2;
+
   /** Estimated heap of a range in a claim, without its keys. */
   private static final int RANGE_BYTES = 256;
 
@@ -80,7 +83,7 @@ public final class Claim {
     return writtenRanges;
   }
 
-  Claim with(TxnId otherOwner, long otherSince) {
+  public Claim with(TxnId otherOwner, long otherSince) {
     return new Claim(kind, otherOwner, otherSince, touchedRanges, writtenRanges);
   }
 

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -184,7 +183,7 @@ public final class LockQueue<W> {
     long since = claim.since();
     for (Place<W> own : places.of(claim.owner())) {
       if (own.claim.kind() == claim.kind()) {
-        since = own.claim.since();
+        since = Math.min(since, own.claim.since());
         remove(own);
       }
     }
@@ -212,22 +211,6 @@ public final class LockQueue<W> {
   /** Returns whether the write would change keys that a transaction has reserved. */
   public boolean isReserved(Claim write) {
     return write.written().stream().anyMatch(range -> isReserved(range, write.owner()));
-  }
-
-  /**
-   * Lets a write that {@link #isReserved(Claim)} wait for the end of one reservation. It takes no
-   * lock, so it need not wait for requests that have no turn yet.
-   */
-  public void delay(Claim write, W request) {
-    write.written().stream()
-        .map(range ->
-            places.rival(range, /* writes= */ true, write.owner(), LockQueue::isReservation))
-        .filter(Objects::nonNull)
-        .min(Places.BY_AGE)
-        .orElseThrow()
-        .writes
-        .add(request);
-    size++;
   }
 
   private static boolean isReservation(Place<?> place) {
@@ -337,8 +320,6 @@ public final class LockQueue<W> {
     places.remove(place);
     changed(place);
     respond(place, /* free= */ false);
-    place.writes.forEach(write -> served.add(new Served<>(write, true)));
-    place.writes.clear();
   }
 
   private void changed(Place<W> place) {
@@ -445,8 +426,11 @@ public final class LockQueue<W> {
         other = places.rival(place.claim, wounded)) {
       remove(other);
     }
+    // A renewal does not prolong a reservation, or its owner would decide how long others wait.
+    if (!isReservation(place)) {
+      place.until = now + place.grantNanos;
+    }
     place.granted = true;
-    place.until = now + place.grantNanos;
     respond(place, /* free= */ true);
   }
 

@@ -46,9 +46,6 @@ final class Places<W> {
 
     long respondBy;
 
-    /** Writes that wait for the end of this reservation. */
-    final List<W> writes = new ArrayList<>(0);
-
     /** The place that came first when this one was last checked. It probably still does. */
     @Nullable
     Place<W> behind;

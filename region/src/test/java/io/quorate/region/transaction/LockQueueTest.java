@@ -187,16 +187,19 @@ final class LockQueueTest {
   void waitingWritesComeFirstAndThenTheOldestReservation() {
     reserve(9, range("b", "d"), true);
     assertThat(due(0)).containsExactly("txn 9");
-    reserve(3, range("e", "g"), true);
-    reserve(2, range("c", "f"), true);
+    reserve(5, range("e", "g"), true);
+    reserve(3, range("c", "f"), true);
     reserve(4, range("x", "y"), true);
     assertThat(queue.isReserved(write(50, range("d", "e")))).isFalse();
     assertThat(queue.isReserved(write(50, range("a", "c")))).isTrue();
-    queue.delay(write(50, range("a", "c")), "write");
+    queue.addRefused(
+        write((int) Claim.MET_RESERVATION, range("a", "d")), PLACE_TIMEOUT, PLACE_TIMEOUT);
     assertThat(due(1)).containsExactly("txn 4");
     queue.leave(txn(9), Kind.RESERVATION);
-    assertThat(due(2)).containsExactly("write", "txn 2");
-    assertThat(due(2 + PLACE_TIMEOUT)).containsExactly("txn 3");
+    assertThat(due(2)).isEmpty();
+    queue.leave(txn(Claim.MET_RESERVATION), Kind.WRITE);
+    assertThat(due(2)).containsExactly("txn 3");
+    assertThat(due(2 + PLACE_TIMEOUT)).containsExactly("txn 5");
     assertThat(due(2 + 2 * PLACE_TIMEOUT)).isEmpty();
     assertThat(queue.isIdle()).isTrue();
   }
@@ -211,6 +214,16 @@ final class LockQueueTest {
     assertThat(due(1)).containsExactly("txn 9");
     assertThat(queue.isReserved(range("c", "e"), txn(9))).isFalse();
     assertThat(queue.isReserved(range("c", "e"), txn(8))).isTrue();
+  }
+
+  @Test
+  void aRenewalDoesNotProlongAReservation() {
+    reserve(8, range("b", "d"), true);
+    assertThat(due(0)).containsExactly("txn 8");
+    reserve(8, range("b", "d"), true);
+    assertThat(due(PLACE_TIMEOUT - 1)).containsExactly("txn 8");
+    assertThat(due(PLACE_TIMEOUT)).isEmpty();
+    assertThat(queue.isReserved(range("b", "c"), txn(1))).isFalse();
   }
 
   @Test

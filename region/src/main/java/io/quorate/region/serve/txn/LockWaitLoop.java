@@ -78,6 +78,9 @@ public final class LockWaitLoop {
   /** Stands for a request outside of transactions. */
   private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
+  /** Without a lock to wait for, the client repeats the write after a short pause. */
+  private static final Refusal RESERVED = Refusal.locked(List.of());
+
   private final RegionContext context;
   private final RegionStore store;
   private final ToLongFunction<TxnId> ages;
@@ -178,6 +181,11 @@ public final class LockWaitLoop {
       if (again || hasRefused) {
         asLeader(() -> expiry.keys().forEach(key -> onExpired(key, again)));
       }
+    } else if (outcome instanceof Outcome.Refused refused && refused.refusal().equals(RESERVED)) {
+      asLeader(() -> queue.addRefused(
+          claims.of(call, met).with(WriteClaims.owner(call), Claim.MET_RESERVATION),
+          context.now() + GRANT_NANOS,
+          GRANT_NANOS));
     } else if (!met.isEmpty() && takesPlace(call.command())) {
       long grantNanos = call.request().message().getUntrusted() ? SHORT_GRANT_NANOS : GRANT_NANOS;
       asLeader(
@@ -226,28 +234,17 @@ public final class LockWaitLoop {
   }
 
   /**
-   * Delays a write outside of transactions while one of its keys is reserved.
-   *
-   * @param then continues the write after the wait
-   * @return false if the write need not wait
+   * Returns a refusal if a transaction has reserved a key of a write outside of transactions. The
+   * write then waits in its client, where it occupies nothing that other requests need. The end of
+   * a lease does not wait.
    */
-  public boolean delay(Call call, Runnable then) {
-    if (!awaited || !takesPlace(call.command())) {
-      return false;
-    }
-    Claim write = claims.of(call, List.of());
-    if (!queue.isReserved(write)) {
-      return false;
-    }
-    if (!queue.isFull()) {
-      queue.delay(write, new Parked(call, free -> then.run()));
-    } else if (call.idempotencyKey().repeated()) {
-      // The rejection of a retry would not say what became of its earlier attempts.
-      return false;
-    } else {
-      rejectAsFull(call);
-    }
-    return true;
+  public Optional<Refusal> checkReserved(Call call) {
+    return awaited
+            && takesPlace(call.command())
+            && WriteClaims.kind(call.command()) == Kind.WRITE
+            && queue.isReserved(claims.of(call, List.of()))
+        ? Optional.of(RESERVED)
+        : Optional.empty();
   }
 
   private void rejectAsFull(Call call) {
@@ -318,7 +315,7 @@ public final class LockWaitLoop {
             .filter(RangeSet.of(all)::covers)
             .toList()
         : all;
-    long since = Math.max(reservation.getSince(), Claim.HOLDS_LOCKS + 1);
+    long since = Math.max(reservation.getSince(), Claim.MET_RESERVATION + 1);
     return new Claim(Kind.RESERVATION, self, since, all, written);
   }
 
