@@ -56,11 +56,11 @@ class ClosedClusterIT {
       namespace set twin --port PORT
       namespace suspend twin
       namespace resume twin
-      namespace drop twin --yes
+      namespace drop twin --confirm twin
       namespace rename filled renamed
       backup DIR/shop --namespace shop
       backup DIR/all
-      namespace drop shop --yes
+      namespace drop shop --confirm shop
       restore DIR/shop
       namespace set shop --port SHOP
       !auth disable

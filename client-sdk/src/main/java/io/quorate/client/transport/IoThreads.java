@@ -12,7 +12,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class IoThreads implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
-  private static final int TCP_PROBE_SECONDS = 30;
 
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup group;
@@ -104,8 +102,8 @@ public final class IoThreads implements AutoCloseable {
 
   /**
    * Like {@link #serve(NettyServerBuilder, KeepAlive)}. Without times, the port keeps its
-   * connections as etcd does: gRPC pings after two hours, and TCP's probes find a machine that has
-   * vanished. The kernel of a paused client responds to these.
+   * connections as etcd does: gRPC pings after two hours, and only TCP finds a machine that has
+   * vanished.
    */
   public NettyServerBuilder serve(NettyServerBuilder builder, Optional<KeepAlive> pings) {
     if (pings.isPresent()) {
@@ -113,9 +111,11 @@ public final class IoThreads implements AutoCloseable {
     }
     // gRPC turns TCP's probes on. Without epoll, they keep the times of the operating system.
     return epoll
-        ? serve(builder)
-            .withChildOption(EpollChannelOption.TCP_KEEPIDLE, TCP_PROBE_SECONDS)
-            .withChildOption(EpollChannelOption.TCP_KEEPINTVL, TCP_PROBE_SECONDS)
+        ? serve(builder).channelFactory(() -> {
+          ServerChannel port = new EpollServerSocketChannel();
+          port.pipeline().addFirst(new VanishedClients());
+          return port;
+        })
         : serve(builder);
   }
 

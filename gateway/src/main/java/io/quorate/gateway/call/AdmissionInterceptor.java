@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.quorate.admission.FairGate;
 import io.quorate.admission.Ticket;
 import io.quorate.auth.Callers;
+import io.quorate.gateway.large.EncodedMessage;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.namespace.RateLimit;
 import io.quorate.namespace.Tenants;
@@ -120,7 +121,11 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         responseBytes = response.getSerializedSize();
       }
       if (perSecond > 0) {
-        long bytes = message instanceof LargeMessage parts ? parts.size() : responseBytes;
+        long bytes = switch (message) {
+          case LargeMessage parts -> parts.size();
+          case EncodedMessage encoded -> encoded.bytes().size();
+          default -> responseBytes;
+        };
         limit.charge(large, bytes, System.nanoTime());
       }
       super.sendMessage(message);

@@ -14,6 +14,9 @@ import io.grpc.Status;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.RequestMemory;
+import io.quorate.proto.etcd.RequestOp;
+import io.quorate.proto.etcd.TxnRequest;
+import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * by their flow control. Owned by a gateway. Thread-safe.
  */
 public final class MemoryGate implements ServerInterceptor {
+  /** Heap of a parsed operation of a transaction, which may take only two bytes of the request. */
+  private static final long OPERATION_BYTES = 128;
+
   private final RequestMemory memory;
 
   public MemoryGate(RequestMemory memory) {
@@ -63,6 +69,16 @@ public final class MemoryGate implements ServerInterceptor {
     return new Counted<>(call, held, Contexts.interceptCall(context, counted, headers, next));
   }
 
+  private static long operations(TxnRequest txn) {
+    long count = txn.getCompareCount();
+    for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+      for (RequestOp operation : branch) {
+        count += 1 + (operation.hasRequestTxn() ? operations(operation.getRequestTxn()) : 0);
+      }
+    }
+    return count;
+  }
+
   /**
    * Receives the events of one call. A request that waits for memory is delivered later, by another
    * thread.
@@ -86,7 +102,8 @@ public final class MemoryGate implements ServerInterceptor {
 
     @Override
     public synchronized void onMessage(Q message) {
-      long bytes = ((MessageLite) message).getSerializedSize();
+      long bytes = ((MessageLite) message).getSerializedSize()
+          + (message instanceof TxnRequest txn ? OPERATION_BYTES * operations(txn) : 0);
       if (held.takeRequest(bytes)) {
         super.onMessage(message);
         return;

@@ -2,6 +2,8 @@ package io.quorate.gateway.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -14,14 +16,18 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.quorate.client.transport.ChannelFutures;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.ReadyThresholds;
+import io.quorate.gateway.large.EncodedMessage;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.LargeMethods;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +54,9 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
   @GuardedBy("this")
   private boolean writing;
 
-  /** The large message that waits until gRPC has written the messages before it. */
+  /** Writes the large message that waits until gRPC has written the messages before it. */
   @GuardedBy("this")
-  private @Nullable LargeMessage next;
+  private @Nullable Runnable next;
 
   /** Size of the messages that were passed to gRPC since it had last written everything. */
   @GuardedBy("this")
@@ -100,7 +106,8 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
   private ServerCall.Listener<Q> start(ServerCallHandler<Q, A> service, Metadata headers) {
     // gRPC then reports the call as ready only when all its messages are written.
     super.setOnReadyThreshold(1);
-    ServerCall.Listener<Q> listener = service.startCall(this, headers);
+    ServerCall.Listener<Q> listener = Contexts.interceptCall(
+        Context.current().withValue(EncodedMessage.ACCEPTED, true), this, headers, service);
     onReady = listener::onReady;
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
@@ -125,9 +132,13 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
     if (writing) {
       waiting.add(() -> sendMessage(message));
     } else if (message instanceof LargeMessage large) {
-      writing = true;
-      next = large;
-      beginIfWritten();
+      begin(() -> write(
+          (int) large.size(),
+          () -> PartWriter.write(
+              large, large::nextBytes, router.connection().eventLoop(), this::writeData)));
+    } else if (message instanceof EncodedMessage encoded) {
+      begin(() ->
+          write(encoded.bytes().size(), () -> PartWriter.write(encoded.bytes(), this::writeData)));
     } else {
       queuedBytes += ((MessageLite) message).getSerializedSize();
       super.sendMessage(message);
@@ -157,31 +168,34 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
   }
 
   @GuardedBy("this")
+  private void begin(Runnable write) {
+    writing = true;
+    next = write;
+    beginIfWritten();
+  }
+
+  @GuardedBy("this")
   private void beginIfWritten() {
-    LargeMessage message = next;
-    if (message != null && super.isReady()) {
+    Runnable write = next;
+    if (write != null && super.isReady()) {
       next = null;
-      router.afterHeaders(stream, () -> write(message));
+      router.afterHeaders(stream, write);
     }
   }
 
-  private void write(LargeMessage message) {
+  private void write(int size, Supplier<CompletableFuture<Void>> body) {
+    ChannelFutures.ignore(writeData(Unpooled.buffer(PREFIX_BYTES).writeByte(0).writeInt(size)));
+    Futures.onComplete(body.get(), (done, failure) -> {
+      if (failure == null) {
+        resume();
+      } else {
+        abort();
+      }
+    });
+  }
 
-    ByteBuf prefix = Unpooled.buffer(PREFIX_BYTES).writeByte(0).writeInt((int) message.size());
-    ChannelFutures.ignore(router.writeData(stream, prefix, false));
-    Futures.onComplete(
-        PartWriter.write(
-            message,
-            message::nextBytes,
-            router.connection().eventLoop(),
-            bytes -> router.writeData(stream, bytes, false)),
-        (done, failure) -> {
-          if (failure == null) {
-            resume();
-          } else {
-            abort();
-          }
-        });
+  private ChannelFuture writeData(ByteBuf bytes) {
+    return router.writeData(stream, bytes, false);
   }
 
   private void resume() {

@@ -21,7 +21,40 @@ final class PartWriter {
   /** Shared by all connections, since they share the processors. */
   private static final Throttle THROTTLE = new Throttle();
 
+  /** A connection that takes nothing holds one slice, as much as gRPC buffers for any stream. */
+  private static final int SLICE_BYTES = 32 << 10;
+
   private PartWriter() {}
+
+  /**
+   * Writes shared bytes, each slice when the one before has been written. Runs on the connection's
+   * event loop.
+   */
+  static CompletableFuture<Void> write(ByteString bytes, Function<ByteBuf, ChannelFuture> write) {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    writeSlice(bytes, 0, write, written);
+    return written;
+  }
+
+  private static void writeSlice(
+      ByteString bytes,
+      int from,
+      Function<ByteBuf, ChannelFuture> write,
+      CompletableFuture<Void> written) {
+    int to = Math.min(bytes.size(), from + SLICE_BYTES);
+    ChannelFuture slice =
+        write.apply(Unpooled.wrappedBuffer(bytes.substring(from, to).toByteArray()));
+    ChannelFutures.ignore(slice.addListener(result -> {
+      if (!result.isSuccess()) {
+        written.completeExceptionally(result.cause());
+      } else if (to == bytes.size()) {
+        written.complete(null);
+      } else {
+        // A task of its own lets the other connections of the loop take turns.
+        slice.channel().eventLoop().execute(() -> writeSlice(bytes, to, write, written));
+      }
+    }));
+  }
 
   /**
    * Writes a message and closes it. Reads a part only when the one before has been written to the

@@ -100,7 +100,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     this.callMemory = memory.pool(RequestMemory.State.OPEN_CALLS);
     callMemory.add(STREAM_BYTES);
     this.call = call;
-    this.sender = new WatchSender(call, memory, this::locked, this::fail);
+    this.sender = new WatchSender(call, memory, shared.encodings(), this::locked, this::fail);
     call.setOnReadyHandler(() -> locked(() -> {}));
     call.setOnCancelHandler(this::end);
     call.setOnCloseHandler(this::end);

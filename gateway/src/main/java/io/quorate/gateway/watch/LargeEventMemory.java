@@ -39,6 +39,8 @@ final class LargeEventMemory {
   /** Set while events are in the transport. */
   private @Nullable UnreadAnswerTimeout unread;
 
+  private SharedEncodings.@Nullable Encoding shared;
+
   /** Number of responses so far. */
   private long sent;
 
@@ -85,6 +87,23 @@ final class LargeEventMemory {
         });
   }
 
+  /** Sends an encoding that holds its own memory, in place of this stream's reservation. */
+  void share(SharedEncodings.Encoding encoding, long bytes) {
+    leave();
+    shared = encoding;
+    reservation.release();
+    stop(unread);
+    unread = UnreadAnswerTimeout.start(bytes, maxWait, pool::isContended, disconnect);
+  }
+
+  private void leave() {
+    SharedEncodings.Encoding written = shared;
+    shared = null;
+    if (written != null) {
+      written.leave();
+    }
+  }
+
   boolean isWaiting() {
     return waiting;
   }
@@ -95,12 +114,14 @@ final class LargeEventMemory {
       unread.close();
       unread = null;
       reservation.release();
+      leave();
     }
   }
 
   void close() {
     stop(unread);
     reservation.close();
+    leave();
   }
 
   private static void stop(@Nullable UnreadAnswerTimeout timeout) {

@@ -211,15 +211,11 @@ final class ServedWatch implements Subscription.Listener {
     if (taken.isEmpty()) {
       return true;
     }
-    if (!stream.sender().tryReserve(WatchResponses.bytes(taken))) {
+    long last = taken.getLast().revision();
+    if (!stream.sender().trySend(taken, fragments, stream.response(id, last).build())) {
       return false;
     }
-    long last = taken.get(taken.size() - 1).revision();
     stream.progress().sent(last);
-    WatchResponse common = stream.response(id, last).build();
-    for (WatchResponse.Builder part : WatchResponses.events(taken, fragments)) {
-      stream.sender().send(part.mergeFrom(common).build());
-    }
     return true;
   }
 

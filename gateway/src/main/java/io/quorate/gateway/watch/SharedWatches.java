@@ -43,6 +43,7 @@ final class SharedWatches {
   private final MemoryPool eventMemory;
   private final Optional<PreemptiveAccount> routeMemory;
   private final long progressTicks;
+  private final SharedEncodings encodings;
 
   /** Immutable lists, the oldest watch first. Each one's filter includes those before it. */
   private final Map<KeyRange, List<SharedWatch>> ranges = new ShrinkingMap<>();
@@ -57,9 +58,14 @@ final class SharedWatches {
   SharedWatches(WatchBackend backend, RequestMemory memory, Duration progress) {
     MemoryPool events = memory.pool(RequestMemory.Part.WATCHES);
     this.backend = backend;
+    this.encodings = new SharedEncodings(memory.pool(RequestMemory.Part.RANGES));
     this.eventMemory = events.child(events.name(), events.limit() / 2);
     this.routeMemory = Optional.of(new PreemptiveAccount(memory.watchRoutes()));
     this.progressTicks = progress.isZero() ? Long.MAX_VALUE : progress.toMillis() / TICK_MILLIS + 1;
+  }
+
+  SharedEncodings encodings() {
+    return encodings;
   }
 
   /** Runs a change under the lock, and then the calls of listeners that it has added. */

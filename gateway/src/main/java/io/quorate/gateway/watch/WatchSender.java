@@ -1,9 +1,11 @@
 package io.quorate.gateway.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.client.watch.WatchEvent;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.http.ClientConnection;
+import io.quorate.gateway.large.EncodedMessage;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.MessagePart;
 import io.quorate.memory.MemoryPool;
@@ -14,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -36,6 +39,8 @@ final class WatchSender {
 
   private final ServerCallStreamObserver<Object> call;
   private final LargeEventMemory largeEvents;
+  private final SharedEncodings encodings;
+  private final boolean sharesEvents = EncodedMessage.ACCEPTED.get();
   private final MemoryPool memory;
   private final MemoryPool noticeMemory;
   private final Runnable disconnect = ClientConnection.closer();
@@ -67,9 +72,11 @@ final class WatchSender {
   WatchSender(
       ServerCallStreamObserver<Object> call,
       RequestMemory memory,
+      SharedEncodings encodings,
       Executor locked,
       Consumer<Throwable> onFailure) {
     this.call = call;
+    this.encodings = encodings;
     this.memory = memory.pool(Part.WATCHES);
     this.noticeMemory = memory.pool(RequestMemory.State.OPEN_CALLS);
     this.locked = locked;
@@ -87,10 +94,38 @@ final class WatchSender {
   }
 
   /**
+   * Sends events with the fields that their responses have in common. Returns false if there is no
+   * memory for them.
+   */
+  boolean trySend(List<WatchEvent> events, boolean fragments, WatchResponse common) {
+    long bytes = WatchResponses.bytes(events);
+    if (sharesEvents && bytes > BUFFERED_BYTES && acceptsUpdates()) {
+      Optional<SharedEncodings.Encoding> found = encodings
+          .join(events, fragments)
+          .or(() -> largeEvents.holdOrWait(bytes)
+              ? Optional.of(encodings.encode(events, fragments))
+              : Optional.empty());
+      found.ifPresent(encoding -> {
+        largeEvents.share(encoding, bytes);
+        encoding
+            .parts()
+            .forEach(part -> enqueue(new EncodedMessage(common.toByteString().concat(part))));
+      });
+      return found.isPresent();
+    }
+    if (!tryReserve(bytes)) {
+      return false;
+    }
+    WatchResponses.events(events, fragments)
+        .forEach(part -> send(part.mergeFrom(common).build()));
+    return true;
+  }
+
+  /**
    * Returns whether events can be sent: they are few and the stream is ready, or there is memory
    * for them.
    */
-  boolean tryReserve(long bytes) {
+  private boolean tryReserve(long bytes) {
     if (isReady()) {
       return bytes <= BUFFERED_BYTES || largeEvents.holdOrWait(bytes);
     }

@@ -7,6 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.quorate.auth.Callers;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.ParseGuard;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.metrics.PlacementMetrics;
@@ -484,6 +485,7 @@ final class PlacementNodeAssembly {
                 new AuthService(group, parts.key(), passwords, parts.tokenTtl()),
                 new NamespaceService(group, hash(passwords))))
         .map(service -> ServerInterceptors.interceptForward(service, interceptors))
+        .map(service -> ParseGuard.of(service, PlacementAuthInterceptor::isForPeers))
         .toList();
     if (shared.isEmpty()) {
       return port.listen(all, calls, raftConfig.maxMessageBytes(), open);

@@ -25,6 +25,8 @@ import io.quorate.gateway.http.Protocols;
 import io.quorate.gateway.http.SharedPort;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
+import io.quorate.model.ParseGuard;
+import io.quorate.proto.RaftTransportGrpc;
 import io.quorate.store.StoreStartException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -222,10 +224,12 @@ public final class ListenerHost implements AutoCloseable {
   }
 
   public void serve(ServerServiceDefinition service) {
-    services.add(ServerInterceptors.interceptForward(
-        LargeMessageCall.enable(
-            ServerInterceptors.intercept(service, ClientConnection.interceptor())),
-        settings.gates()));
+    services.add(ParseGuard.of(
+        ServerInterceptors.interceptForward(
+            LargeMessageCall.enable(
+                ServerInterceptors.intercept(service, ClientConnection.interceptor())),
+            settings.gates()),
+        method -> RaftTransportGrpc.SERVICE_NAME.equals(method.getServiceName())));
   }
 
   /** Adds a task that ends long-lived calls when the listener stops gracefully. */
