@@ -2,10 +2,8 @@ package io.quorate.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.LeadershipFailures;
 import io.quorate.proto.StoreStats;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SickStoresTest {
@@ -19,15 +17,6 @@ class SickStoresTest {
     return StoreStats.newBuilder().setProcessorLimit(thousandths).build();
   }
 
-  private static StoreStats failed(int count, long sinceMillis) {
-    return StoreStats.newBuilder()
-        .setLeadershipFailures(LeadershipFailures.newBuilder()
-            .setCount(count)
-            .setSinceLastMs(sinceMillis)
-            .setPauseMs(20_000))
-        .build();
-  }
-
   @Test
   void onlyALowLimitThatMostOthersLackStarvesAStore() {
     assertThat(of(limited(50), HEALTHY, limited(200)).symptom(limited(50)))
@@ -38,29 +27,6 @@ class SickStoresTest {
     assertThat(of(limited(100), limited(100), HEALTHY).count()).isZero();
     assertThat(of(limited(1_000), limited(8_000), HEALTHY).count()).isZero();
     assertThat(of(limited(50)).count()).isZero();
-  }
-
-  @Test
-  void aStoreReceivesLeadersGraduallyAfterItsPause() {
-    assertThat(Stream.of(0, 20_000, 30_000, 40_000)
-            .map(since -> failed(1, since))
-            .map(store -> of(store, HEALTHY, HEALTHY).leaderShare(store)))
-        .containsExactly(0.0, 0.0, 0.5, 1.0);
-  }
-
-  @Test
-  void aStoreIsNamedFromItsSecondFailureUntilItsPauseEnds() {
-    assertThat(Stream.of(failed(1, 0), failed(2, 0), failed(2, 21_000))
-            .map(store -> of(store, HEALTHY, HEALTHY).count()))
-        .containsExactly(0L, 1L, 0L);
-  }
-
-  @Test
-  void aFailureOfMostStoresAtOncePausesNone() {
-    assertThat(of(failed(2, 100), failed(2, 900), HEALTHY).leaderShare(failed(2, 100)))
-        .isOne();
-    assertThat(of(failed(2, 100), failed(2, 9_000), HEALTHY).leaderShare(failed(2, 100)))
-        .isZero();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.concurrent.Termination;
 import io.quorate.gateway.EtcdGateway;
 import io.quorate.gateway.maintenance.LastKnownCluster;
@@ -32,6 +33,7 @@ import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.SplitLoop;
+import io.quorate.store.health.ClientLag;
 import io.quorate.store.health.HealthMeters;
 import io.quorate.store.health.IsolationLoop;
 import io.quorate.store.health.LeadershipHandoverLoop;
@@ -100,6 +102,7 @@ public final class StoreNode implements AutoCloseable {
   private final ClusterCountersStore counters;
   private final StoreProcess process;
   private final StorePorts ports;
+  private final ClientLag clientLag;
   private final ChannelFactory channels;
   private final PlacementClient placement;
   private final StoreIdentity identity;
@@ -187,6 +190,7 @@ public final class StoreNode implements AutoCloseable {
     space = new StoreSpace(closeLater(DiskSpaceLoop.open(config.dataDir(), config.space())));
 
     ports = process.ports().apply(parts);
+    clientLag = new ClientLag(ports.clientLoops().loops(), System::nanoTime);
     channels = closeLater(PartConfigs.peerChannels(config, ports.peerLoops()));
     refuseDiverged(directory, known);
     placement = closeLater(PlacementClient.connect(PartConfigs.placement(config, known), channels));
@@ -253,6 +257,7 @@ public final class StoreNode implements AutoCloseable {
     splits.start();
     namespaces.start();
     parts.push(watchIsolation());
+    watchClientLag();
     parts.push(SupersededReplicaLoop.start(engine, placement, heartbeats::sendFullHeartbeat));
     serveRelays();
     logStart();
@@ -297,6 +302,13 @@ public final class StoreNode implements AutoCloseable {
         channels,
         heartbeats::placementSilence,
         readiness);
+  }
+
+  private void watchClientLag() {
+    engine.leases().delayBy(clientLag::keepAliveDelay);
+    closeLater(new TaskScheduler("store-" + identity.store() + "-lag"))
+        .task("probe of the client loops", clientLag::probe)
+        .every(ClientLag.PERIOD);
   }
 
   private void logStart() {
@@ -365,6 +377,7 @@ public final class StoreNode implements AutoCloseable {
             .andThen(new SplitLimitsReport(config.split().limits()))
             .andThen(
                 new LeadershipFailureReport(engine.raft()::leadershipFailures, System::nanoTime))
+            .andThen(clientLag::addTo)
             .andThen(dispatch::addTo)
             .andThen(tenants::addTo)
             .andThen(readiness::addTo)
@@ -390,6 +403,7 @@ public final class StoreNode implements AutoCloseable {
 
   private void onHeartbeat(HeartbeatResponse response) {
     space.onHeartbeat(response);
+    clientLag.onHeartbeat(response);
     engine.history().target(response.getFloor());
     namespaces.onHeartbeat(response);
     readiness.onHeartbeat(response);

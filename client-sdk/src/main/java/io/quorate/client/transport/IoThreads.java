@@ -20,7 +20,10 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.api.Internal;
 import io.quorate.model.KeepAlive;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -156,6 +159,13 @@ public final class IoThreads implements AutoCloseable {
   /** Returns the loop for the next connection. */
   public EventLoop next() {
     return group.next();
+  }
+
+  /** Returns all loops. */
+  public List<Executor> loops() {
+    List<Executor> all = new ArrayList<>();
+    group.forEach(all::add);
+    return all;
   }
 
   /** Ends the event loops and waits for their threads. */

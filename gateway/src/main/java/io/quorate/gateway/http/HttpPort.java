@@ -106,6 +106,7 @@ public final class HttpPort {
               ConnectionAccount account = connection.attr(ConnectionAccount.KEY).get();
               account.chargeTo(served.memory());
               InboundStreams.install(grpc, account);
+              CallBacklog.install(grpc);
               OpenCallLimit.install(grpc, account);
             }
             return Attributes.newBuilder()

@@ -88,6 +88,17 @@ final class ClusterLiveness {
     return quotas;
   }
 
+  /** Returns the longest time for which a live store leaves the requests of clients unread. */
+  long clientLagMillis() {
+    StoreReports reports = heartbeatTracker.stores();
+    return reports.lagging().stream()
+        .filter(this::isUp)
+        .flatMap(store -> reports.stats(store).stream())
+        .mapToLong(StoreStats::getClientLagMs)
+        .max()
+        .orElse(0);
+  }
+
   /** Returns the number of stores that send heartbeats. */
   long storesUp() {
     return image.stores().keySet().stream().filter(this::isUp).count();

@@ -286,6 +286,7 @@ public final class RegistryHost {
       ClusterLiveness health = health(heartbeatTracker);
       health.fullStores().forEach(full -> response.addFullStores(full.value()));
       response.putAllDeletionRoom(health.deletionQuotas());
+      response.setClientLagMs(health.clientLagMillis());
     }
     if (heartbeatTracker != null && heartbeatTracker.stores().hasReported(store)) {
       for (BootstrapRegion missing :

@@ -62,6 +62,9 @@ public final class StoreReports {
   /** Stores that are full, or have less than ample space for deletions. */
   private final SortedSet<StoreId> shortOfSpace = new TreeSet<>();
 
+  /** Stores that read the requests of their clients late. */
+  private final Set<StoreId> lagging = new HashSet<>();
+
   /**
    * @param openedNanos start of the leader's term; stores without a heartbeat count as silent since
    *     then
@@ -106,6 +109,15 @@ public final class StoreReports {
     } else {
       shortOfSpace.remove(store);
     }
+    if (stats.getClientLagMs() > 0) {
+      lagging.add(store);
+    } else {
+      lagging.remove(store);
+    }
+  }
+
+  Set<StoreId> lagging() {
+    return lagging;
   }
 
   static long deletionQuota(StoreStats stats) {

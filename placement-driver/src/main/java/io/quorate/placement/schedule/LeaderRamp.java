@@ -1,6 +1,5 @@
 package io.quorate.placement.schedule;
 
-import io.quorate.health.LeaderPause;
 import io.quorate.model.StoreId;
 import java.time.Duration;
 import java.util.HashMap;

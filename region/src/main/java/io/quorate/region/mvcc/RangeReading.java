@@ -1,5 +1,6 @@
 package io.quorate.region.mvcc;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -10,12 +11,15 @@ import org.jspecify.annotations.Nullable;
  * {@link KeyCounter}. Not thread-safe. Must be closed.
  */
 public final class RangeReading implements AutoCloseable {
+  private static final int DELETED_PER_CHECK = 64;
+
   private final VersionSource source;
   private final RangeQuery query;
   private final long revision;
   private final RangeCollector collector;
   private @Nullable KeyWalk scan;
   private @Nullable KeyCounter counter;
+  private long deleted;
 
   private RangeReading(
       VersionSource source, RangeQuery query, long revision, RangeCollector collector) {
@@ -31,7 +35,7 @@ public final class RangeReading implements AutoCloseable {
     RangeReading reading =
         new RangeReading(source, query, revision, RangeCollector.of(query, bounds));
     if (!reading.collector.onlyCounts() || !reading.leaveToCounter(query.range())) {
-      reading.scan = query.scan(source, revision);
+      reading.scan = query.scan(source, query.range(), revision);
     }
     return reading;
   }
@@ -57,12 +61,33 @@ public final class RangeReading implements AutoCloseable {
       if (!at.next() || (at.isLive() && !add(at))) {
         return true;
       }
+      if (scan != null && !at.isLive() && ++deleted % DELETED_PER_CHECK == 0 && !skipDeleted(at)) {
+        return true;
+      }
     }
     KeyCounter rest = counter;
     if (rest == null || !rest.advance(left)) {
       return false;
     }
     collector.addCount(rest.count());
+    return true;
+  }
+
+  /** Continues behind the deleted keys that are known to follow. Returns false if none remain. */
+  private boolean skipDeleted(KeyWalk at) {
+    KeyRange empty = source.emptyAround(at.key(), revision).orElse(null);
+    if (empty == null) {
+      return true;
+    }
+    KeyRange all = query.range();
+    Bytes border = query.isReverse() ? empty.start() : empty.end();
+    KeyRange rest =
+        query.isReverse() ? KeyRange.of(all.start(), border) : KeyRange.of(border, all.end());
+    if (border.isEmpty() || rest.isEmpty()) {
+      return false;
+    }
+    scan = query.scan(source, rest, revision);
+    at.close();
     return true;
   }
 

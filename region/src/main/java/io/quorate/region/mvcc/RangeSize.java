@@ -33,7 +33,7 @@ public record RangeSize(long keys, long weight, long peak) {
           .sum();
       return new RangeSize(weight == 0 ? 0 : 1, weight, weight);
     }
-    try (KeyWalk scan = query.scan(source, revision)) {
+    try (KeyWalk scan = query.scan(source, query.range(), revision)) {
       return measure(scan, query, query.needsSort(), maxBytes);
     }
   }

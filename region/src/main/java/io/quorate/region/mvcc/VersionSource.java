@@ -55,4 +55,13 @@ public interface VersionSource {
   default Optional<KeyCounter> counter(KeyRange range, long revision) {
     return Optional.empty();
   }
+
+  /**
+   * Returns a range around a deleted key that is known to have no live key at the revision.
+   *
+   * @param revision up to which everything is written
+   */
+  default Optional<KeyRange> emptyAround(Bytes key, long revision) {
+    return Optional.empty();
+  }
 }

@@ -99,7 +99,14 @@ final class RequestPaths {
         new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::answer),
         services.readRounds());
     DeletionSteps deletions = new DeletionSteps(
-        context, oracle, writes, commands, slots, reader::count, space::tryCharge);
+        context,
+        oracle,
+        writes,
+        commands,
+        slots,
+        reader::count,
+        space::tryCharge,
+        this.watches::isWatched);
     ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
     this.admission = new AdmissionController(
         context,

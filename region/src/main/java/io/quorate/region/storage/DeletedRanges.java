@@ -64,6 +64,11 @@ final class DeletedRanges implements VersionSource {
   }
 
   @Override
+  public Optional<KeyRange> emptyAround(Bytes key, long revision) {
+    return base.emptyAround(key, revision);
+  }
+
+  @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
     return new Concatenation(
         visible(range).map(part -> base.walk(part, revision, values)).toList());

@@ -143,4 +143,9 @@ final class RocksView implements VersionSource {
   public Optional<KeyCounter> counter(KeyRange range, long revision) {
     return Optional.of(new BlockCounter(this, counts, oldestReadable, range, revision));
   }
+
+  @Override
+  public Optional<KeyRange> emptyAround(Bytes key, long revision) {
+    return counts.emptyAround(key, revision);
+  }
 }

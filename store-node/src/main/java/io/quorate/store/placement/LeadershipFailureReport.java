@@ -1,28 +1,31 @@
 package io.quorate.store.placement;
 
-import io.quorate.health.LeaderPause;
 import io.quorate.proto.StoreStats;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reports for how long this store should receive no leaders, because it has lost some by elections
- * or has paused. The store keeps this state, since the same failure often replaces PD's leader.
- * Confined to the heartbeat thread.
+ * Reports how often this store has paused or lost elections in the last minutes. The store keeps
+ * this state, since the same failure often replaces PD's leader. Confined to the heartbeat thread.
  */
 public final class LeadershipFailureReport implements Consumer<StoreStats.Builder> {
   /** The leaderships that one pause has cost end within this time, and count once. */
   private static final long SAME_FAILURE_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** A failure counts 1 at first, and about a third after this time. */
+  private static final double FADING_NANOS = Duration.ofMinutes(5).toNanos();
+
+  /** So a store is healthy again at most eleven minutes after its last failure. */
+  private static final double SCORE_MAX = 8;
+
   private final LongSupplier failures;
   private final LongSupplier clock;
   private long seen;
-  private @Nullable LeaderPause pause;
   private long lastNanos;
-  private int count;
+
+  /** The faded number of failures at {@link #lastNanos}. */
+  private double score;
 
   /**
    * @param failures grows with each lost leadership and each long pause
@@ -38,17 +41,14 @@ public final class LeadershipFailureReport implements Consumer<StoreStats.Builde
     long now = clock.getAsLong();
     long before = seen;
     seen = failures.getAsLong();
-    if (seen != before && (pause == null || now - lastNanos >= SAME_FAILURE_NANOS)) {
-      count = pause == null || pause.isForgotten(now) ? 1 : count + 1;
-      pause = pause == null ? LeaderPause.first(now) : pause.afterFailure(now);
+    if (seen != before && (score == 0 || now - lastNanos >= SAME_FAILURE_NANOS)) {
+      score = Math.min(SCORE_MAX, scoreAt(now) + 1);
       lastNanos = now;
     }
-    if (pause != null) {
-      stats
-          .getLeadershipFailuresBuilder()
-          .setCount(count)
-          .setSinceLastMs(TimeUnit.NANOSECONDS.toMillis(now - lastNanos))
-          .setPauseMs(TimeUnit.NANOSECONDS.toMillis(pause.nanos()));
-    }
+    stats.setRecentFailures((float) scoreAt(now));
+  }
+
+  private double scoreAt(long now) {
+    return score == 0 ? 0 : score * Math.exp((double) (lastNanos - now) / FADING_NANOS);
   }
 }

@@ -39,7 +39,7 @@ class StoreViewsTest {
   @Test
   void aNewLeaderOfPdKnowsASickStoreFromItsReport() {
     StoreStats.Builder deposed = StoreStats.newBuilder();
-    deposed.getLeadershipFailuresBuilder().setCount(1).setPauseMs(10_000);
+    deposed.setRecentFailures(1);
     assertThat(firstOfThree(deposed).quota().leaderShare()).isZero();
     assertThat(firstOfThree(StoreStats.newBuilder().setProcessorLimit(50)).shedsLeaders())
         .isTrue();

@@ -62,9 +62,9 @@ class ZoneRuleTest {
   @Test
   void aServerThatHasFailedAsALeaderIsLeftOutForItsPause() {
     StoreStatus.Builder deposed = store("h2:2380", "b");
-    deposed.getStatsBuilder().getLeadershipFailuresBuilder().setCount(1).setPauseMs(10_000);
+    deposed.getStatsBuilder().setRecentFailures(1);
     assertThat(successors(1, store("h1:2380", "a"), deposed)).isEmpty();
-    deposed.getStatsBuilder().getLeadershipFailuresBuilder().setSinceLastMs(11_000);
+    deposed.getStatsBuilder().setRecentFailures(0.95f);
     assertThat(successors(1, store("h1:2380", "a"), deposed)).containsOnly(2L);
   }
 

@@ -242,8 +242,12 @@ public final class LeaseExpiryTracker {
     }
   }
 
-  /** Handles a keep-alive. The leadership must have been confirmed after the keep-alive arrived. */
-  public Renewal renew(long id, long now) {
+  /**
+   * Handles a keep-alive. The leadership must have been confirmed after the keep-alive arrived.
+   *
+   * @param arrived the earliest time at which the keep-alive may have reached a server
+   */
+  public Renewal renew(long id, long arrived, long now) {
     Entry entry = leases.get(id);
     if (entry == null || entry.state == State.REVOKING) {
       return Renewal.GONE;
@@ -256,7 +260,7 @@ public final class LeaseExpiryTracker {
       return Renewal.TAKE_BACK_NOTE;
     }
     // The deadline has passed, although step() has not seen it yet.
-    if (entry.deadline <= lowerBound(now)) {
+    if (entry.deadline <= lowerBound(arrived)) {
       return Renewal.LATER;
     }
     restart(entry, entry.lease.ttl(), now);

@@ -242,7 +242,7 @@ public final class LeaseLoop {
    */
   private long lateness(long now) {
     OptionalLong next = tracker == null ? OptionalLong.empty() : tracker.nextAt();
-    return next.isPresent() ? now - next.getAsLong() : -1;
+    return next.isPresent() ? shared.readUpTo(now) - next.getAsLong() : -1;
   }
 
   /**
@@ -262,7 +262,7 @@ public final class LeaseLoop {
         && late < TimeUnit.MILLISECONDS.toNanos(BackgroundSlots.MAX_YIELD_MILLIS);
     int allowed = shared.quota().take(now, yields ? MAX_PER_SLOT : MAX_PER_STEP);
     shared.lastOutage().ifPresent(current::onOutage);
-    LeaseExpiryTracker.Step step = current.step(now, allowed);
+    LeaseExpiryTracker.Step step = current.step(shared.readUpTo(now), allowed);
     shared.quota().giveBack(allowed - step.expired().size());
     shared.count(SharedLeaseContext.Count.EXPIRED, step.expired().size());
     long term = context.term();

@@ -85,7 +85,7 @@ final class LeaseQueries {
       long id = request.getIds(i);
       LeaseExpiryTracker.Renewal renewal = namesAnotherGrant(tracker, request, i)
           ? LeaseExpiryTracker.Renewal.GONE
-          : tracker.renew(id, now);
+          : tracker.renew(id, shared.readUpTo(now), now);
       shared.count(
           SharedLeaseContext.Count.KEPT_ALIVE,
           renewal == LeaseExpiryTracker.Renewal.RENEWED ? 1 : 0);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
  * Lease state that all regions of a store share: configuration, quota, counters and the connection
@@ -27,6 +28,7 @@ public final class SharedLeaseContext {
   private final LeaseTimesExchange times = new LeaseTimesExchange();
   private volatile LeaseOwnerClient ownerClient = LeaseOwnerClient.NONE;
   private volatile Runnable reaper = () -> {};
+  private volatile LongSupplier keepAliveDelay = () -> 0;
   private volatile OptionalLong outage = OptionalLong.empty();
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
 
@@ -55,6 +57,22 @@ public final class SharedLeaseContext {
    */
   public void onPlacementSilent(long now) {
     outage = OptionalLong.of(now);
+  }
+
+  /**
+   * Sets the source of the time, in nanoseconds, for which a keep-alive may now wait unread in the
+   * servers.
+   */
+  public void delayBy(LongSupplier nanos) {
+    keepAliveDelay = nanos;
+  }
+
+  /**
+   * Returns the time up to which all keep-alives have been read. Only leases that had ended by then
+   * expire.
+   */
+  long readUpTo(long now) {
+    return now - keepAliveDelay.getAsLong();
   }
 
   /** Returns when PD was last found silent; empty if it never was. */

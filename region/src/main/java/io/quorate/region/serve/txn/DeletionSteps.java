@@ -26,6 +26,7 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the tombstones of committed range deletions: in short turns of the background budget, and
- * at once for a key that a write needs. Runs on the region's mailbox.
+ * at once for a key that a write needs, or while the region is watched. Runs on the region's
+ * mailbox.
  */
 /*
  * Tombstones are numbered in key order. So a step in the middle of a lock needs the number of live keys before it. The leader counts
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeletionSteps {
   private static final int SHORT_STEP_KEYS = 64;
   private static final int STEP_KEYS = 1024;
+  private static final int WATCHED_STEP_KEYS = 4096;
 
   /** Each step in the middle adds a lock. Beyond this number, writes wait for the deletion. */
   private static final int MAX_LOCKS = 256;
@@ -64,11 +67,15 @@ public final class DeletionSteps {
   private final BackgroundSlots slots;
   private final Counter counter;
   private final LongPredicate chargeSpace;
+  private final BooleanSupplier watched;
 
   /** Not empty exactly while a step for the first write is in progress. */
   private List<Waiting> waiting = new ArrayList<>(0);
 
-  /** @param chargeSpace charges the disk space of a step, if it is free */
+  /**
+   * @param chargeSpace charges the disk space of a step, if it is free
+   * @param watched returns whether the region has watchers, whose events wait for the deletion
+   */
   public DeletionSteps(
       RegionContext context,
       Oracle oracle,
@@ -76,7 +83,9 @@ public final class DeletionSteps {
       InternalCommands commands,
       BackgroundSlots slots,
       Counter counter,
-      LongPredicate chargeSpace) {
+      LongPredicate chargeSpace,
+      BooleanSupplier watched) {
+    this.watched = watched;
     this.chargeSpace = chargeSpace;
     this.context = context;
     this.oracle = oracle;
@@ -102,12 +111,17 @@ public final class DeletionSteps {
     } else if (committedLock(step.get().from()) == null) {
       // Reads wait until the first step has marked the lock as committed.
       submit(call, command, stepKeys(), () -> {});
+    } else if (watched.getAsBoolean()) {
+      continueIfSpace(call, command, () -> {});
     } else {
       slots.run(Work.DELETION, done -> continueIfSpace(call, command, done));
     }
   }
 
   private int stepKeys() {
+    if (watched.getAsBoolean()) {
+      return WATCHED_STEP_KEYS;
+    }
     return slots.isContended() ? SHORT_STEP_KEYS : STEP_KEYS;
   }
 

@@ -81,6 +81,11 @@ public final class WatchAdmission {
     return NamespaceKeys.serves(context.descriptor().range(), namespace);
   }
 
+  /** Thread-safe. */
+  public boolean isWatched() {
+    return hub.isWatched();
+  }
+
   public Resolver resolver() {
     return resolver;
   }

@@ -54,7 +54,8 @@ public final class Handover {
   /**
    * Continues the transfer if possible. Writes never settle on a leader that cannot reach PD. After
    * half of the pause the transfer therefore starts if all writes still wait for revisions: clients
-   * can retry them at the next leader.
+   * can retry them at the next leader. At the end of the pause it starts in any case, since a
+   * starved leader may never finish its writes.
    *
    * @param writes write path of the region
    */
@@ -63,11 +64,13 @@ public final class Handover {
     if (target == null) {
       return;
     }
-    if (context.now() - since > pauseNanos) {
+    boolean late = context.now() - since > pauseNanos;
+    if (requested && late) {
       to = null;
       transferred.completeExceptionally(
-          new LogException(LogException.Kind.BUSY, "pending writes did not finish in time"));
-    } else if (!requested && isReady(writes)) {
+          new LogException(LogException.Kind.BUSY, "no other replica became the leader in time"));
+    } else if (!requested && (late || isReady(writes))) {
+      since = late ? context.now() : since;
       requested = true;
       CompletableFuture<Void> done = transferred;
       Futures.onComplete(raft.transferLeadership(target), (ok, failure) -> {

@@ -70,7 +70,8 @@ public final class BlockCounter implements KeyCounter {
     } finally {
       // At an older revision, keys that were overwritten since may be missing.
       boolean isWhole = oldestReadable.getAsLong() <= measurement.revision();
-      isRight = counts.end(measurement, scanned.end(), isWhole ? scanned.live() : -1);
+      isRight =
+          counts.end(measurement, scanned.end(), isWhole ? scanned.live() : -1, scanned.seen());
     }
     if (isRight && measurement.revision() <= revision) {
       count += scanned.live();

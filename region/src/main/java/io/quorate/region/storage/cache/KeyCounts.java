@@ -8,8 +8,10 @@ import io.quorate.region.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Exact numbers of live keys in blocks of a region, so that a count reads few keys. In memory only:
@@ -201,15 +203,44 @@ public final class KeyCounts {
   }
 
   /**
+   * Returns the adjacent blocks around a key that have no live key as of a revision up to which
+   * everything is applied.
+   */
+  public synchronized Optional<KeyRange> emptyAround(Bytes key, long revision) {
+    Predicate<Block> isEmpty = block -> block.keys == 0 && block.changedAt <= revision;
+    Map.Entry<Bytes, Block> at = blocks.floorEntry(key);
+    if (at == null || !isBefore(key, at.getValue().end) || !isEmpty.test(at.getValue())) {
+      return Optional.empty();
+    }
+    Bytes start = at.getKey();
+    Bytes end = at.getValue().end;
+    for (int i = 0; i < MAX_BLOCKS; i++) {
+      Map.Entry<Bytes, Block> before = blocks.lowerEntry(start);
+      Block after = end.isEmpty() ? null : blocks.get(end);
+      if (after != null && isEmpty.test(after)) {
+        end = after.end;
+      } else if (before != null
+          && before.getValue().end.equals(start)
+          && isEmpty.test(before.getValue())) {
+        start = before.getKey();
+      } else {
+        break;
+      }
+    }
+    return Optional.of(KeyRange.of(start, end));
+  }
+
+  /**
    * Ends a measurement.
    *
-   * @param end of the keys that were counted; they become a block unless they are few
+   * @param end of the keys that were counted; they become a block unless few were read
    * @param keys live ones, as of the measurement's revision; less than 0 if they were not counted
+   * @param seen keys that were read, including deleted ones
    * @return whether the number is right
    */
-  boolean end(Measurement measurement, Bytes end, long keys) {
+  boolean end(Measurement measurement, Bytes end, long keys, long seen) {
     // Asked without the lock: it looks at the counts of other regions.
-    return end(measurement, end, keys, hasCapacity.getAsBoolean());
+    return end(measurement, end, keys, 2 * seen >= blockKeys && hasCapacity.getAsBoolean());
   }
 
   private synchronized boolean end(
@@ -223,7 +254,7 @@ public final class KeyCounts {
     Bytes above = blocks.higherKey(range.start());
     boolean isFree = (below == null || !isBefore(range.start(), below.getValue().end))
         && (above == null || (!end.isEmpty() && above.compareTo(end) >= 0));
-    if (isRemembered && isFree && 2 * keys >= blockKeys) {
+    if (isRemembered && isFree) {
       Block block = new Block(end, keys, measurement.revision);
       for (Change change : measurement.changes) {
         if (range.contains(change.key())) {

@@ -101,7 +101,7 @@ class LeaseExpiryTrackerProperties {
       long sent = now;
       now += random.nextInt(300) * MILLI;
       LeaseRecord lease = log.get(id);
-      LeaseExpiryTracker.Renewal renewal = tracker.renew(id, now);
+      LeaseExpiryTracker.Renewal renewal = tracker.renew(id, now, now);
       if (renewal == LeaseExpiryTracker.Renewal.RENEWED) {
         if (lease == null) {
           throw new AssertionError("a lease that is gone is kept alive: " + id);

@@ -141,7 +141,7 @@ final class KeyCountsProperties {
           }
         }
       }
-      counts.end(measurement, end, live);
+      counts.end(measurement, end, live, live + 2);
     }
 
     void check() {
@@ -149,6 +149,12 @@ final class KeyCountsProperties {
       long most = locked == 0 ? recorded : Math.min(recorded, locked - 1);
       long asOf = most - random.nextInt((int) Math.min(most, 4));
       Bytes from = key(random.nextInt(KEYS));
+      counts
+          .emptyAround(from, asOf)
+          .ifPresent(empty -> assertThat(versions(stored.size(), asOf).entrySet())
+              .as("%s as of %d", empty, asOf)
+              .noneMatch(
+                  each -> empty.contains(each.getKey()) && each.getValue().isLive()));
       Bytes to = random.nextBoolean() ? Bytes.EMPTY : key(KEYS - 1);
       while (!from.equals(to) && (to.isEmpty() || from.compareTo(to) < 0)) {
         KeyCounts.Section section = counts.first(KeyRange.of(from, to), asOf);
@@ -167,7 +173,7 @@ final class KeyCountsProperties {
           end = block.end();
         } else if (section instanceof KeyCounts.Measurement measurement) {
           end = measurement.range().end();
-          counts.end(measurement, end, -1);
+          counts.end(measurement, end, -1, 0);
         }
         if (end.isEmpty()) {
           return;

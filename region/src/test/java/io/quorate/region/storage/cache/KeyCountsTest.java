@@ -16,7 +16,7 @@ class KeyCountsTest {
 
   private void countBlock(String start, String end) {
     KeyRange range = KeyRange.of(Bytes.utf8(start), Bytes.utf8(end));
-    assertThat(counts.end((KeyCounts.Measurement) counts.first(range, REVISION), range.end(), 4))
+    assertThat(counts.end((KeyCounts.Measurement) counts.first(range, REVISION), range.end(), 4, 4))
         .isTrue();
   }
 

@@ -1,32 +1,29 @@
-package io.quorate.health;
+package io.quorate.placement.schedule;
 
-import io.quorate.api.Internal;
 import java.time.Duration;
 
 /**
- * A time in which a store that has failed as a leader receives no leaders. Afterwards its share of
- * them grows from 0 to 1. Immutable. Times are nanoseconds of one monotonic clock.
+ * A time in which a store that was too slow for a transfer receives no leaders. Afterwards its
+ * share of them grows from 0 to 1. Immutable. Times are nanoseconds of one monotonic clock.
  *
  * @param nanos length of the pause
  * @param until its end
- * @hidden
  */
-@Internal
-public record LeaderPause(long nanos, long until) {
-  public static final long FIRST_NANOS = Duration.ofSeconds(10).toNanos();
-  public static final long RAMP_NANOS = Duration.ofSeconds(20).toNanos();
+record LeaderPause(long nanos, long until) {
+  static final long FIRST_NANOS = Duration.ofSeconds(10).toNanos();
+  static final long RAMP_NANOS = Duration.ofSeconds(20).toNanos();
   private static final long LONGEST_NANOS = Duration.ofMinutes(5).toNanos();
 
-  public static LeaderPause first(long now) {
+  static LeaderPause first(long now) {
     return new LeaderPause(FIRST_NANOS, now + FIRST_NANOS);
   }
 
-  public boolean isOver(long now) {
+  boolean isOver(long now) {
     return now - until >= 0;
   }
 
   /** Returns whether the store has had its full share for long enough to start afresh. */
-  public boolean isForgotten(long now) {
+  boolean isForgotten(long now) {
     return now - until >= 2 * RAMP_NANOS;
   }
 
@@ -34,7 +31,7 @@ public record LeaderPause(long nanos, long until) {
    * Returns the pause after a further failure. It doubles if this one was too short, and otherwise
    * begins again.
    */
-  public LeaderPause afterFailure(long now) {
+  LeaderPause afterFailure(long now) {
     if (isForgotten(now)) {
       return first(now);
     }
@@ -43,7 +40,7 @@ public record LeaderPause(long nanos, long until) {
   }
 
   /** Returns the store's share of the mean number of leaders, from 0 to 1. */
-  public double share(long now) {
+  double share(long now) {
     return Math.max(0, Math.min(1, (double) (now - until) / RAMP_NANOS));
   }
 }
