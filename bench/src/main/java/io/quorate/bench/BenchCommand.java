@@ -19,6 +19,7 @@ import io.quorate.bench.network.NetworkCommand;
 import io.quorate.bench.overload.LightClientCommand;
 import io.quorate.bench.overload.OverloadCommand;
 import io.quorate.bench.servers.BackupBenchCommand;
+import io.quorate.bench.servers.BadClientsCommand;
 import io.quorate.bench.servers.ColdCommand;
 import io.quorate.bench.servers.GrowthCommand;
 import io.quorate.bench.watch.CatchUpCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Command;
       LimitsCommand.class,
       GrowthCommand.class,
       ColdCommand.class,
+      BadClientsCommand.class,
       BackupBenchCommand.class,
       NetworkCommand.class,
       FailoverCommand.class,

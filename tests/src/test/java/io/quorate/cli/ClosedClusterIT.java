@@ -61,7 +61,8 @@ class ClosedClusterIT {
       backup DIR/shop --namespace shop
       backup DIR/all
       namespace drop shop --confirm shop
-      restore DIR/shop
+      !restore DIR/shop
+      restore DIR/shop --namespace shop
       namespace set shop --port SHOP
       !auth disable
       auth enable

@@ -37,6 +37,7 @@ import io.quorate.proto.RenewBarrierRequest;
 import io.quorate.proto.RevisionAge;
 import io.quorate.proto.ShowHistoryRequest;
 import io.quorate.proto.ShowHistoryResponse;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -213,17 +214,16 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
         .addAllElapsed(request.getElapsed() ? history.elapsed() : List.of());
     Map<String, Long> left =
         history.left(namespace, image.history().gcBarriers().values());
-    image
-        .history()
-        .gcBarriers()
-        .values()
-        .forEach(gcBarrier -> response.addBarriers(HeldBarrier.newBuilder()
-            .setName(gcBarrier.name())
-            .setOwner(gcBarrier.owner())
-            .setRevision(gcBarrier.revision())
-            .setTtlMs(gcBarrier.ttlMillis())
-            .setCreatedMs(gcBarrier.createdMillis())
-            .setLeftMs(left.getOrDefault(gcBarrier.name(), 0L))));
+    // Their names and owners can contain keys and paths.
+    Collection<GcBarrier> shown =
+        group.administers(Selection.current()) ? image.history().gcBarriers().values() : List.of();
+    shown.forEach(gcBarrier -> response.addBarriers(HeldBarrier.newBuilder()
+        .setName(gcBarrier.name())
+        .setOwner(gcBarrier.owner())
+        .setRevision(gcBarrier.revision())
+        .setTtlMs(gcBarrier.ttlMillis())
+        .setCreatedMs(gcBarrier.createdMillis())
+        .setLeftMs(left.getOrDefault(gcBarrier.name(), 0L))));
     respond(out, response.build());
   }
 

@@ -8,6 +8,7 @@ import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeCopy;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.InNamespace;
@@ -98,6 +99,15 @@ public record PlacementGroup(
   public boolean isOperator(Principal caller) {
     return caller.namespace() == NamespaceKeys.DEFAULT
         && new PermissionChecker(image().auth()).refusalToAdminister(caller).isEmpty();
+  }
+
+  /** Returns whether the caller is an operator, or root of the selected namespace. */
+  public boolean administers(Selection selection) {
+    Principal caller = selection.caller();
+    return caller.isSystem()
+        || new PermissionChecker(image().in(caller.namespace()).auth())
+            .refusalToAdminister(caller)
+            .isEmpty();
   }
 
   /**

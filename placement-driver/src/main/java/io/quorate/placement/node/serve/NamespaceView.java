@@ -147,7 +147,7 @@ final class NamespaceView {
         .flatMap(info -> group.usage(List.of(info)))
         .ifPresent(own -> response.setNamespace(own.get(0)));
     group.image().namespaces().table().all().stream()
-        .filter(info -> isDefault() || info.getId() == keys.namespace())
+        .filter(info -> operator || info.getId() == keys.namespace())
         .filter(info -> InboundCopies.isClosed(info.getCopy()))
         .forEach(info -> response
             .addClosedNamespacesBuilder()
@@ -155,7 +155,8 @@ final class NamespaceView {
             .setName(info.getName())
             .setCopy(info.getCopy()));
     health.silentArchives().stream()
-        .filter(archive -> operator || archive.getNamespaceId() == keys.namespace())
+        .filter(archive -> operator
+            || (archive.getNamespaceId() == keys.namespace() && group.administers(selection)))
         .forEach(response::addSilentArchives);
     addBlockingBarriers(
         stores.stream().map(StoreStatus::getStats).anyMatch(NamespaceView::isShortOfSpace),
@@ -165,8 +166,8 @@ final class NamespaceView {
   private void addBlockingBarriers(boolean diskIsShort, ListStoresResponse.Builder response) {
     ClusterImage image = group.image();
     image.namespaces().table().all().stream()
-        .filter(info -> isDefault() || info.getId() == keys.namespace())
-        .filter(info -> diskIsShort || info.getNoSpace())
+        .filter(info -> operator || info.getId() == keys.namespace())
+        .filter(info -> (diskIsShort || info.getNoSpace()) && group.administers(selection))
         .flatMap(info -> blockingBarrier(info, image.in(info.getId())).stream())
         .forEach(response::addBlockingBarriers);
   }
