@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.BlockingClient;
+import io.quorate.client.BlockingWatch;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.KeyValue;
@@ -27,6 +28,7 @@ import io.quorate.client.SortTarget;
 import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.KVGrpc;
@@ -258,6 +260,31 @@ class BadClientsIT {
       assertThat(records.count() - before).isLessThan(10_000);
       assertThat(kv.range(dropped, page.at(birth - 1)).kvs()).isEmpty();
       assertThat(kv.range(dropped, page.at(deletion - 1)).kvs()).hasSize(10);
+    }
+  }
+
+  @Test
+  void aWatchWithoutDeletionsHasEachPutAroundALargeDeletionOnce() throws InterruptedException {
+    kv.putAll(IntStream.range(100_000, 130_000)
+        .boxed()
+        .collect(Collectors.toMap(i -> Bytes.utf8("o/" + i), i -> Bytes.EMPTY)));
+    KeyRange all = KeyRange.prefix(Bytes.utf8("o/"));
+    try (BlockingWatch watch = kv.watch(all, WatchOptions.DEFAULT.withoutDeletes())) {
+      kv.deleteRange(all, DeleteOptions.DEFAULT.withTimeout(TIMEOUT));
+      List<Long> puts = new ArrayList<>();
+      for (int i = 129_999; i > 100_000; i -= 1_000) {
+        puts.add(kv.put(Bytes.utf8("o/" + i), Bytes.EMPTY).revision());
+      }
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cluster.client().locks(KeyRange.ALL, 1).join().isEmpty());
+      puts.add(kv.put(Bytes.utf8("o/last"), Bytes.EMPTY).revision());
+
+      List<Long> events = new ArrayList<>();
+      while (!events.contains(puts.getLast())) {
+        watch.take().events().forEach(event -> events.add(event.revision()));
+      }
+      assertThat(events).isEqualTo(puts);
     }
   }
 }

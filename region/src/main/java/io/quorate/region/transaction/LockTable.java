@@ -185,13 +185,13 @@ public final class LockTable implements LockView {
   }
 
   /**
-   * Returns the lowest least commit revision of the write locks in the range;
+   * Returns the lowest least commit revision of the relevant write locks in the range;
    * {@code Long.MAX_VALUE} if there are none.
    */
-  public synchronized long lowestCommit(KeyRange range) {
+  public synchronized long lowestCommit(KeyRange range, Predicate<WriteLock> relevant) {
     long least = Long.MAX_VALUE;
     for (WriteLock lock : all.writes(range)) {
-      least = Math.min(least, lock.minCommit());
+      least = relevant.test(lock) ? Math.min(least, lock.minCommit()) : least;
       if (least == lowest) {
         break;
       }

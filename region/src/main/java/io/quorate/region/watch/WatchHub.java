@@ -194,7 +194,7 @@ public final class WatchHub {
 
   /**
    * Returns the last revision that the watcher may receive. It is below every revision at which a
-   * lock in its range may still commit.
+   * lock in its range may still commit an event for it.
    */
   @GuardedBy("this")
   private long bound(Cursor cursor) {
@@ -204,7 +204,12 @@ public final class WatchHub {
     LockTable locks = epochState.locks();
     return locks.lowestCommit() == Long.MAX_VALUE
         ? limit
-        : Math.min(limit, locks.lowestCommit(cursor.spec().range()) - 1);
+        : Math.min(
+            limit,
+            locks.lowestCommit(
+                    cursor.spec().range(),
+                    lock -> !cursor.spec().noDelete() || !lock.isCommittedDeletion())
+                - 1);
   }
 
   private synchronized long deliverableUpTo(Cursor cursor) {

@@ -185,10 +185,17 @@ public final class TxnLoop {
         true);
   }
 
-  /** Returns the transaction with these locks if they have exceeded their TTL. */
+  /**
+   * Returns the transaction with these locks if they have exceeded their TTL. A committed deletion
+   * needs no coordinator any more, which has often ended with its command.
+   */
   private Optional<Overdue> expired(List<Lock> locks, long now) {
     if (locks.isEmpty()) {
       return Optional.empty();
+    }
+    if (locks.stream()
+        .anyMatch(lock -> lock instanceof WriteLock write && write.isCommittedDeletion())) {
+      return Optional.of(overdue(locks));
     }
     LockHolder holder = locks.get(0).lockHolder();
     boolean alive = ages.age(holder.txn()) < holder.ttlMillis()
