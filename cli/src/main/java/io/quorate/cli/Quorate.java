@@ -129,7 +129,7 @@ public final class Quorate implements Runnable {
     } catch (IllegalArgumentException e) {
       return usage(err, String.valueOf(e.getMessage()));
     }
-    root.setParameterExceptionHandler((failure, unused) -> usage(
+    root.setParameterExceptionHandler((failure, _) -> usage(
         err,
         file.flatMap(config -> config.origin(failure)).orElse("")
             + Suggestions.explain(failure, arguments)));
@@ -239,7 +239,7 @@ public final class Quorate implements Runnable {
     List<String> command = new ArrayList<>(arguments.subList(1, arguments.size()));
     command.removeIf(word -> word.startsWith("-"));
     command.add("--help");
-    return command;
+    return List.copyOf(command);
   }
 
   private static CommandLine chosen(CommandLine root, List<String> arguments) {

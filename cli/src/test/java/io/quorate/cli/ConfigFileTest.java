@@ -10,6 +10,7 @@ import io.quorate.placement.node.PlacementConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +120,7 @@ class ConfigFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
   void otherEncodingsAreRead(String encoding) throws Exception {
-    Path path = parse("store", "# Köln\ndata-dir=/d".getBytes(encoding))
+    Path path = parse("store", "# Köln\ndata-dir=/d".getBytes(Charset.forName(encoding)))
         .findOption("--data-dir")
         .getValue();
     assertThat(path).isEqualTo(Path.of("/d"));

@@ -53,7 +53,7 @@ public interface AnswerMemory {
 
   /** Returns a caller that has only this authorization. */
   static AnswerMemory of(Authorization authorization) {
-    return authorization == Authorization.NONE
+    return authorization.equals(Authorization.NONE)
         ? UNLIMITED
         : new AnswerMemory() {
           @Override
@@ -68,7 +68,7 @@ public interface AnswerMemory {
 
   /** Adds the size of a part of a range, and returns the part. */
   default RangeResult count(RangeResult part) {
-    if (this != UNLIMITED) {
+    if (!this.equals(UNLIMITED)) {
       add(bytes(part.kvs()));
     }
     return part;

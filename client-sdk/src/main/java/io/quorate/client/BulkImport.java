@@ -259,7 +259,7 @@ public final class BulkImport implements AutoCloseable {
       throws InterruptedException {
     AtomicLong count = new AtomicLong();
     NavigableSet<Bytes> first = new TreeSet<>();
-    Consumer<Set<Bytes>> note = different -> {
+    Consumer<Set<Bytes>> collect = different -> {
       count.addAndGet(different.size());
       synchronized (first) {
         first.addAll(different);
@@ -271,10 +271,10 @@ public final class BulkImport implements AutoCloseable {
     forEach(
         batches.all(),
         parallel,
-        batch -> note.accept(cluster.compare(batches.read(batch)).different().keySet()),
+        batch -> collect.accept(cluster.compare(batches.read(batch)).different().keySet()),
         batch -> {});
     if (expiringKeys > 0) {
-      expiring.findDifferent(note);
+      expiring.findDifferent(collect);
     }
     if (count.get() > 0) {
       throw new IllegalArgumentException(

@@ -60,7 +60,7 @@ class ForwardedServicesTest {
         .build();
     ManagedChannel cluster = serve(kv);
     CallGate gate = new CallGate(1);
-    var unused = gate.useNew();
+    var _ = gate.useNew();
     ManagedChannel gateway =
         serve(ForwardedServices.of(kv, "http://gateway", cluster, cluster, gate));
     assertThatThrownBy(

@@ -220,7 +220,7 @@ public final class PlacementVoters {
     } else if (current.isPresent()) {
       return overdue
           ? running.min(Comparator.comparing((ServerMember next) -> next.getStoreId() <= invited)
-              .thenComparing(ServerMember::getStoreId))
+              .thenComparingLong(ServerMember::getStoreId))
           : current;
     }
     // Its first heartbeat may be missing, and another server would take its vote meanwhile.

@@ -161,29 +161,28 @@ public final class Wire {
       return error(new RegionError.EpochMismatch(List.of(), "the key is outside of the region"));
     }
     var message = io.quorate.proto.RegionError.newBuilder().setMessage(error.message());
-    if (error instanceof RegionError.NotLeader notLeader) {
-      var kind = message.getNotLeaderBuilder().setRegionId(notLeader.region().value());
-      notLeader.leader().ifPresent(leader -> kind.setLeader(peer(leader)));
-    } else if (error instanceof RegionError.EpochMismatch mismatch) {
-      var kind = message.getEpochMismatchBuilder();
-      fittingIntoError(mismatch.current()).forEach(region -> kind.addCurrent(region(region)));
-    } else if (error instanceof RegionError.RegionNotFound notFound) {
-      message.getRegionNotFoundBuilder().setRegionId(notFound.region().value());
-    } else if (error instanceof RegionError.KeyOutOfRange out) {
-      message
-          .getKeyOutOfRangeBuilder()
-          .setRegionId(out.current().id().value())
-          .setCurrent(region(out.current()));
-    } else if (error instanceof RegionError.ServerBusy busy) {
-      message.getServerBusyBuilder().setRetryAfterMs(busy.retryAfterMillis());
-    } else if (error instanceof RegionError.Unavailable) {
-      message.getUnavailableBuilder();
-    } else if (error instanceof RegionError.Misdirected) {
-      message.getMisdirectedBuilder();
-    } else if (error instanceof RegionError.DeadlineExceeded) {
-      message.getDeadlineExceededBuilder();
-    } else {
-      message.getIndeterminateBuilder();
+    switch (error) {
+      case RegionError.NotLeader notLeader -> {
+        var kind = message.getNotLeaderBuilder().setRegionId(notLeader.region().value());
+        notLeader.leader().ifPresent(leader -> kind.setLeader(peer(leader)));
+      }
+      case RegionError.EpochMismatch mismatch -> {
+        var kind = message.getEpochMismatchBuilder();
+        fittingIntoError(mismatch.current()).forEach(region -> kind.addCurrent(region(region)));
+      }
+      case RegionError.RegionNotFound notFound ->
+        message.getRegionNotFoundBuilder().setRegionId(notFound.region().value());
+      case RegionError.KeyOutOfRange out ->
+        message
+            .getKeyOutOfRangeBuilder()
+            .setRegionId(out.current().id().value())
+            .setCurrent(region(out.current()));
+      case RegionError.ServerBusy busy ->
+        message.getServerBusyBuilder().setRetryAfterMs(busy.retryAfterMillis());
+      case RegionError.Unavailable _ -> message.getUnavailableBuilder();
+      case RegionError.Misdirected _ -> message.getMisdirectedBuilder();
+      case RegionError.DeadlineExceeded _ -> message.getDeadlineExceededBuilder();
+      default -> message.getIndeterminateBuilder();
     }
     return message.build();
   }

@@ -34,7 +34,7 @@ public final class TracingInterceptor implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     Span span = tracer.begin(Side.SERVER, call.getMethodDescriptor().getFullMethodName(), parent);
-    if (span == Span.NONE) {
+    if (span.equals(Span.NONE)) {
       return next.startCall(call, headers);
     }
     ServerCall<Q, A> traced = new SimpleForwardingServerCall<>(call) {

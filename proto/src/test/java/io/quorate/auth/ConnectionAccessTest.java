@@ -67,7 +67,7 @@ class ConnectionAccessTest {
     Metadata headers = new Metadata();
     tokens.forEach(headers::put);
     PeerCall call = new PeerCall();
-    var unused = Callers.proving(key, /* certificates= */ true)
+    var _ = Callers.proving(key, /* certificates= */ true)
         .interceptCall(call, headers, (same, sameHeaders) -> new ServerCall.Listener<>() {});
     return call.result;
   }

@@ -129,14 +129,14 @@ public final class AwkwardData {
     for (String key : List.of("mixed/0199-large", "mixed/0400-large")) {
       // The key and the value each have a tag and a length.
       int overhead = 3 + CodedOutputStream.computeUInt32SizeNoTag(requestBytes);
-      var unused =
+      var _ =
           kv().put(put(text(key), bytes(requestBytes - key.length() - overhead)).build());
     }
     putAll(20, i -> put(text("small/" + i), bytes(i % 2)));
     putAll(256, i -> put(ByteString.copyFrom(new byte[] {(byte) i, 0, (byte) 0xff}), bytes(3)));
     putAll(200, i -> put(text("long/" + "p".repeat(1_000) + i), bytes(1)));
     putAll(10, i -> put(text("small/" + i), text("second")));
-    var unused =
+    var _ =
         kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(text("small/3")).build());
     long lease = grant(3_000, 0);
     long negative = grant(4_000, -7);
@@ -147,8 +147,7 @@ public final class AwkwardData {
 
   /** Writes {@link #EXPIRING_KEY}, whose lease is in its last seconds. */
   public void writeExpiring() {
-    var unused =
-        kv().put(put(text(EXPIRING_KEY), bytes(1)).setLease(grant(2, 0)).build());
+    var _ = kv().put(put(text(EXPIRING_KEY), bytes(1)).setLease(grant(2, 0)).build());
   }
 
   /** Writes keys that {@link #deleteMany} deletes. About 8,000 of them are 1 MiB of changes. */
@@ -182,7 +181,7 @@ public final class AwkwardData {
       for (int i = from; i < Math.min(keys, from + TXN_PUTS); i++) {
         txn.addSuccess(RequestOp.newBuilder().setRequestPut(put.apply(i)));
       }
-      var unused = kv().txn(txn.build());
+      var _ = kv().txn(txn.build());
     }
   }
 
@@ -232,7 +231,7 @@ public final class AwkwardData {
   }
 
   private void grantRole(String user, String role) {
-    var unused = auth()
+    var _ = auth()
         .userGrantRole(
             AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
   }
@@ -240,7 +239,7 @@ public final class AwkwardData {
   /** Enables authentication, and continues as root. */
   public AwkwardData enableAuth() {
     grantRole("root", "root");
-    var unused = auth().authEnable(AuthEnableRequest.getDefaultInstance());
+    var _ = auth().authEnable(AuthEnableRequest.getDefaultInstance());
     return logIn("root", ROOT_PASSWORD);
   }
 

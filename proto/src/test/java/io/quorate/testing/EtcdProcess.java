@@ -89,7 +89,7 @@ public final class EtcdProcess implements AutoCloseable {
         Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()).build();
     EtcdProcess etcd = new EtcdProcess(process, channel, address);
     try {
-      var unused = KVGrpc.newBlockingStub(channel)
+      var _ = KVGrpc.newBlockingStub(channel)
           .withWaitForReady()
           .withDeadlineAfter(60, TimeUnit.SECONDS)
           .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("x")).build());

@@ -91,7 +91,7 @@ public record ProcessorQuota(Path root) {
       for (Path group : groups()) {
         throttling(group).ifPresent(periods -> byGroup.put(group, periods));
       }
-      return byGroup;
+      return Map.copyOf(byGroup);
     } catch (IOException | NumberFormatException e) {
       return Map.of();
     }

@@ -394,7 +394,7 @@ public final class MemoryPool {
       take(next.bytes());
       granted.add(next);
     }
-    return granted;
+    return List.copyOf(granted);
   }
 
   /** Creates the exception of a failed reservation, with the limit and what the caller can do. */

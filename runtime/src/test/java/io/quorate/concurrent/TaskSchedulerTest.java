@@ -37,7 +37,7 @@ class TaskSchedulerTest {
   void workOnAnEventLoopGoesOnAfterEveryKindOfFailure() throws InterruptedException {
     ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     try {
-      var unused = TaskScheduler.every(loop, SHORT, "failing work", this::failAlternately);
+      var _ = TaskScheduler.every(loop, SHORT, "failing work", this::failAlternately);
       fourRuns.await();
     } finally {
       loop.shutdownNow();

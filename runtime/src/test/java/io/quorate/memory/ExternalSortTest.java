@@ -55,7 +55,7 @@ class ExternalSortTest {
         sort.add(expected.get(i));
       }
       sort.finish();
-      expected.sort(Comparator.comparing(Entry::key));
+      expected.sort(Comparator.comparingInt(Entry::key));
       assertThat(sort.all()).toIterable().containsExactlyElementsOf(expected);
       for (int from : List.of(-1, 50, 99, 100)) {
         assertThat(sort.from(from))

@@ -41,8 +41,8 @@ public record ServerConfig(
     long backendQuota) {
   /** Reports invalid options before the server writes or waits for anything. */
   public ServerConfig {
-    var unusedStore = stores.apply(List.of(Endpoint.parse(cluster.self())));
-    var unusedPlacement = placements.apply(dataDir);
+    var _ = stores.apply(List.of(Endpoint.parse(cluster.self())));
+    var _ = placements.apply(dataDir);
   }
 
   /** Returns the store's configuration for uses that do not depend on the addresses of PD. */

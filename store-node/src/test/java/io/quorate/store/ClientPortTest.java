@@ -147,7 +147,7 @@ class ClientPortTest {
     port.close();
     inside.shutdownNow();
     services.shutdownNow();
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private void serve() {
@@ -216,7 +216,7 @@ class ClientPortTest {
     // A timer from another thread could overtake those that are due.
     CompletableFuture<Boolean> last = new CompletableFuture<>();
     loop.execute(() -> {
-      var unused = loop.schedule(() -> last.complete(true), 0, TimeUnit.SECONDS);
+      var _ = loop.schedule(() -> last.complete(true), 0, TimeUnit.SECONDS);
     });
     assertThat(last.join()).isTrue();
   }
@@ -307,7 +307,7 @@ class ClientPortTest {
   void stoppedPortClosesAConnectionWhoseRequestTimesOut() throws Exception {
     serve();
     try (Socket socket = connect()) {
-      var unused = sendPut(socket);
+      var _ = sendPut(socket);
       port.close(Duration.ZERO);
       assertThat(response(socket)).isEmpty();
     }
@@ -399,7 +399,7 @@ class ClientPortTest {
                     response.status().code() + " " + response.content().toString(US_ASCII));
               }
             });
-    var unused = stream.writeAndFlush(new DefaultFullHttpRequest(
+    var _ = stream.writeAndFlush(new DefaultFullHttpRequest(
         HttpVersion.HTTP_1_1, method, path, Unpooled.copiedBuffer(body, US_ASCII)));
     return result;
   }

@@ -149,7 +149,7 @@ class MirrorIT {
 
   private void mirrorAll(Standby standby) {
     Standby origin = new Standby("", etcdApi(source));
-    var unused = mirror(
+    var _ = mirror(
         "k/ " + standby.option(),
         mirror -> mirror.until(() -> standby.values().equals(origin.values())));
   }
@@ -182,7 +182,7 @@ class MirrorIT {
       client
           .deleteRange(KeyRange.prefix(utf8("k/2" + random.nextInt(10))), DeleteOptions.DEFAULT)
           .join();
-      var unused = mirror(
+      var _ = mirror(
           "k/ " + standby.option(),
           mirror -> await()
               .atMost(TIMEOUT)
@@ -278,7 +278,7 @@ class MirrorIT {
     EmbeddedCluster target = cluster();
     String to = "--to=" + target.pdAddresses();
     source.client().put(utf8("k"), utf8("default")).join();
-    var unused = mirror(to, mirror -> {
+    var _ = mirror(to, mirror -> {
       mirror.until(() -> target.client().get(utf8("k")).join().isPresent());
       run("namespace create shop --pd=" + source.pdAddresses());
       run("put k tenant --namespace=shop --pd=" + source.pdAddresses());

@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
@@ -157,12 +158,12 @@ class NamespaceCommandsIT {
         run(source, true, "namespace clone early late");
         run(source, true, "namespace create unused");
         run(source, true, "namespace create filled");
-        var unusedEmpty = putAndAwaitArchives(source, "unused-3", "filled-4");
+        var _ = putAndAwaitArchives(source, "unused-3", "filled-4");
         run(source, true, "backup DIR/early --namespace early");
         run(source, true, "restore DIR/early --namespace filled --bump-revision 0");
         run(source, true, "namespace drop early --confirm early");
         run(source, true, "put k second --namespace late");
-        var unused = putAndAwaitArchives(source, ".", "late-2", "filled-4");
+        var _ = putAndAwaitArchives(source, ".", "late-2", "filled-4");
         eventually(
             () -> assertThat(run(mirror, true, "get k --namespace late")).contains("second"));
         eventually(() -> assertThat(textIn("feed/late-2")).contains("second"));

@@ -14,6 +14,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -139,16 +140,16 @@ final class Visitor implements AutoCloseable {
     if (body != null) {
       request.POST(HttpRequest.BodyPublishers.ofString(body));
     }
-    StringBuffer received = new StringBuffer();
+    ByteArrayOutputStream received = new ByteArrayOutputStream();
     CompletableFuture<?> sent = http.sendAsync(
         request.build(),
         HttpResponse.BodyHandlers.ofByteArrayConsumer(
-            part -> part.ifPresent(bytes -> received.append(new String(bytes, ISO_8859_1)))));
+            part -> part.ifPresent(received::writeBytes)));
     long millis =
         url.contains("/watch") || url.contains("/observe") ? STREAM_TIME.toMillis() : 60_000;
     return sent.copy().orTimeout(millis, TimeUnit.MILLISECONDS).handle((response, failure) -> {
       sent.cancel(true);
-      return received.toString();
+      return received.toString(ISO_8859_1);
     });
   }
 

@@ -107,7 +107,7 @@ class ConsolePageIT {
   }
 
   private static void put(String key, String value) {
-    var unused = client().put(Bytes.utf8(key), Bytes.utf8(value)).join();
+    var _ = client().put(Bytes.utf8(key), Bytes.utf8(value)).join();
   }
 
   private static Page open(String page) {
@@ -323,7 +323,7 @@ class ConsolePageIT {
       Locator busiest = page.locator("main tbody tr");
       await().atMost(Duration.ofMillis(TIMEOUT_MILLIS)).until(() -> {
         for (int i = 0; i < 100; i++) {
-          var unused = client().get(Bytes.utf8("d" + i)).join();
+          var _ = client().get(Bytes.utf8("d" + i)).join();
         }
         page.waitForTimeout(200);
         button(page, "Reads").click();

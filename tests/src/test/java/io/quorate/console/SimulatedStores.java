@@ -62,7 +62,7 @@ final class SimulatedStores implements AutoCloseable {
     for (int i = 1; i <= STORES; i++) {
       stores.add(join(i));
     }
-    var unused = thread.scheduleWithFixedDelay(this::heartbeat, 0, 1, TimeUnit.SECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::heartbeat, 0, 1, TimeUnit.SECONDS);
   }
 
   private static List<Bytes> splitKeys(int regionCount) {

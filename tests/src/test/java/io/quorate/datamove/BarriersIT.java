@@ -169,7 +169,7 @@ class BarriersIT {
               cluster.storeAddress(1), InsecureChannelCredentials.create())
           .build();
       try {
-        var unused = MaintenanceGrpc.newBlockingStub(channel)
+        var _ = MaintenanceGrpc.newBlockingStub(channel)
             .defragment(DefragmentRequest.getDefaultInstance());
       } finally {
         channel.shutdownNow();

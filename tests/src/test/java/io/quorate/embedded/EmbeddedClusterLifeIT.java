@@ -63,13 +63,14 @@ class EmbeddedClusterLifeIT {
   @Test
   void closedClusterLeavesNoThreadBehind() {
     EmbeddedCluster.builder().stores(1).start().close();
-    Set<Long> before =
-        Thread.getAllStackTraces().keySet().stream().map(Thread::getId).collect(Collectors.toSet());
+    Set<Long> before = Thread.getAllStackTraces().keySet().stream()
+        .map(Thread::threadId)
+        .collect(Collectors.toSet());
     EmbeddedCluster.builder().stores(2).start().close();
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-            .filteredOn(thread -> !before.contains(thread.getId()))
+            .filteredOn(thread -> !before.contains(thread.threadId()))
             .extracting(Thread::getName)
             .allMatch(EmbeddedClusterLifeIT::sharedByTheWholeProcess));
   }

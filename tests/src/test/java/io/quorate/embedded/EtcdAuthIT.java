@@ -256,7 +256,7 @@ class EtcdAuthIT {
   }
 
   private static void put(Channel channel, String key) {
-    var unused = KVGrpc.newBlockingStub(channel)
+    var _ = KVGrpc.newBlockingStub(channel)
         .put(PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8("v")).build());
   }
 
@@ -384,7 +384,7 @@ class EtcdAuthIT {
         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
         .getID();
     for (String key : new String[] {"a/w1", "b/roots"}) {
-      var unused = KVGrpc.newBlockingStub(root)
+      var _ = KVGrpc.newBlockingStub(root)
           .put(PutRequest.newBuilder().setKey(utf8(key)).setLease(lease).build());
     }
     LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
@@ -394,7 +394,7 @@ class EtcdAuthIT {
           .hasRootCauseMessage(
               "etcdserver: permission denied: user alice lacks the permission for a key of the lease");
     }
-    var unused = LeaseGrpc.newBlockingStub(root).leaseRevoke(revoke);
+    var _ = LeaseGrpc.newBlockingStub(root).leaseRevoke(revoke);
     assertThat(count(root, "b/roots", "b/roots0")).isZero();
   }
 
@@ -533,12 +533,12 @@ class EtcdAuthIT {
       refused(() -> alice.compact(compact), DENIED);
       assertThatThrownBy(() -> direct.compact(revision).join())
           .hasRootCauseMessage("etcdserver: permission denied");
-      var unused = KVGrpc.newBlockingStub(as(first, "root", "r00t")).compact(compact);
+      var _ = KVGrpc.newBlockingStub(as(first, "root", "r00t")).compact(compact);
 
       restartPd(/* usersMayCompact= */ true);
       try {
         long next = root.put(Bytes.utf8("b"), Bytes.EMPTY).join().revision();
-        unused = alice.compact(compact.toBuilder().setRevision(next).build());
+        var _ = alice.compact(compact.toBuilder().setRevision(next).build());
         long last = root.put(Bytes.utf8("b"), Bytes.EMPTY).join().revision();
         direct.compact(last).join();
         assertThat(root.placement().history().show().join().getCompacted()).isEqualTo(last);

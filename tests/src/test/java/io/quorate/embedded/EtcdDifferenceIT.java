@@ -156,24 +156,19 @@ class EtcdDifferenceIT {
 
   private static Object call(Channel channel, Message request) {
     try {
-      if (request instanceof PutRequest put) {
-        return KVGrpc.newBlockingStub(channel).put(put);
-      } else if (request instanceof RangeRequest range) {
-        return KVGrpc.newBlockingStub(channel).range(range);
-      } else if (request instanceof DeleteRangeRequest delete) {
-        return KVGrpc.newBlockingStub(channel).deleteRange(delete);
-      } else if (request instanceof TxnRequest txn) {
-        return KVGrpc.newBlockingStub(channel).txn(txn);
-      } else if (request instanceof CompactionRequest compact) {
-        return KVGrpc.newBlockingStub(channel).compact(compact);
-      } else if (request instanceof LeaseGrantRequest grant) {
-        return LeaseGrpc.newBlockingStub(channel).leaseGrant(grant);
-      } else if (request instanceof LeaseRevokeRequest revoke) {
-        return LeaseGrpc.newBlockingStub(channel).leaseRevoke(revoke);
-      } else if (request instanceof LeaseTimeToLiveRequest left) {
-        return LeaseGrpc.newBlockingStub(channel).leaseTimeToLive(left);
-      }
-      return LeaseGrpc.newBlockingStub(channel).leaseLeases((LeaseLeasesRequest) request);
+      return switch (request) {
+        case PutRequest put -> KVGrpc.newBlockingStub(channel).put(put);
+        case RangeRequest range -> KVGrpc.newBlockingStub(channel).range(range);
+        case DeleteRangeRequest delete -> KVGrpc.newBlockingStub(channel).deleteRange(delete);
+        case TxnRequest txn -> KVGrpc.newBlockingStub(channel).txn(txn);
+        case CompactionRequest compact -> KVGrpc.newBlockingStub(channel).compact(compact);
+        case LeaseGrantRequest grant -> LeaseGrpc.newBlockingStub(channel).leaseGrant(grant);
+        case LeaseRevokeRequest revoke -> LeaseGrpc.newBlockingStub(channel).leaseRevoke(revoke);
+        case LeaseTimeToLiveRequest left ->
+          LeaseGrpc.newBlockingStub(channel).leaseTimeToLive(left);
+        default -> LeaseGrpc.newBlockingStub(channel).leaseLeases((LeaseLeasesRequest) request);
+      };
+
     } catch (StatusRuntimeException refused) {
       return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription();
     }

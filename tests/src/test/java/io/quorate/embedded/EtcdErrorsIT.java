@@ -488,7 +488,7 @@ class EtcdErrorsIT {
   }
 
   private static void delete(ByteString key) {
-    var unused = kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+    var _ = kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
   }
 
   @Test

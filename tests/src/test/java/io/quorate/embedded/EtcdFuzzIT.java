@@ -322,7 +322,7 @@ class EtcdFuzzIT {
 
   private static boolean isMessage(Message prototype, byte[] bytes) {
     try {
-      var unused = prototype.getParserForType().parseFrom(bytes);
+      var _ = prototype.getParserForType().parseFrom(bytes);
       return true;
     } catch (InvalidProtocolBufferException none) {
       return false;

@@ -178,7 +178,7 @@ class FormsContractIT {
   }
 
   @Test
-  void pagesWithoutALimitSayThatMoreFollow() {
+  void pagesWithoutALimitReportThatMoreFollow() {
     List<String> read = new ArrayList<>();
     Optional<Scan<String>> next = Optional.of(Scan.all());
     while (next.isPresent()) {

@@ -118,17 +118,13 @@ final class FuzzInputs {
 
   private byte[] corruptedOnce(byte[] bytes) {
     int at = bytes.length == 0 ? 0 : random.nextInt(bytes.length);
-    switch (random.nextInt(5)) {
-      case 0 -> {
-        return Arrays.copyOf(bytes, at);
-      }
-      case 1 -> {
-        return join(
-            Arrays.copyOf(bytes, at), garbage(8), Arrays.copyOfRange(bytes, at, bytes.length));
-      }
+    return switch (random.nextInt(5)) {
+      case 0 -> Arrays.copyOf(bytes, at);
+      case 1 ->
+        join(Arrays.copyOf(bytes, at), garbage(8), Arrays.copyOfRange(bytes, at, bytes.length));
       case 2 -> {
         int end = Math.min(bytes.length, at + 1 + random.nextInt(16));
-        return join(Arrays.copyOf(bytes, end), Arrays.copyOfRange(bytes, at, bytes.length));
+        yield join(Arrays.copyOf(bytes, end), Arrays.copyOfRange(bytes, at, bytes.length));
       }
       default -> {
         byte[] changed = bytes.clone();
@@ -137,9 +133,9 @@ final class FuzzInputs {
               ? (byte) (changed[at] ^ (1 << random.nextInt(8)))
               : BYTES[random.nextInt(BYTES.length)];
         }
-        return changed;
+        yield changed;
       }
-    }
+    };
   }
 
   byte[] garbage() {

@@ -97,7 +97,7 @@ class KeyOperationsIT {
         .until(() -> {
           RegionDescriptor right = regions.leaderOf(start).descriptor();
           if (right.range().start().equals(start)) {
-            var unused =
+            var _ =
                 client.placement().admin().merge(Optional.empty(), right.id()).join();
             return false;
           }

@@ -113,7 +113,7 @@ class KvClientContractIT {
 
   @BeforeAll
   static void start() throws ParseException {
-    var unused = start("one region");
+    var _ = start("one region");
     userOfManyRegions = start("many regions", "app/b", "app/c", "app/m", "app/t/2", "app/y");
   }
 
@@ -323,7 +323,7 @@ class KvClientContractIT {
   @ParameterizedTest
   @MethodSource("subjects")
   void aWrapperSeesEveryOperation(Subject s) {
-    var unused = s.empty();
+    var _ = s.empty();
     List<OperationKind> seen = new CopyOnWriteArrayList<>();
     KvClient wrapper = new ForwardingClient(s.client()) {
       @Override
@@ -508,7 +508,7 @@ class KvClientContractIT {
   @Test
   void theExamplesOfTheManualRunWithoutRoot(@TempDir Path directory) throws Exception {
     Subject s = SUBJECTS.get(SUBJECTS.size() - 1);
-    var unused = s.empty();
+    var _ = s.empty();
     SdkGuideIT.runExamples(userOfManyRegions, s.client(), /* rounds= */ 1, directory);
   }
 }

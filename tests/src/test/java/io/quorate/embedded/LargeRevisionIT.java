@@ -79,7 +79,7 @@ class LargeRevisionIT {
         .withWatch(new WatchLimits(2 << 20, 2 << 20, 1000, Duration.ofSeconds(4))));
     BlockingClient client = cluster.client().blocking();
     for (int first = 0; first < KEYS; first += 100) {
-      var unused = client
+      var _ = client
           .txn()
           .then(DELETED.subList(first, first + 100).stream()
               .map(key -> TxnOp.put(key, Bytes.wrap(new byte[VALUE_BYTES])))

@@ -174,7 +174,7 @@ class LeaseIT {
     try {
       LeaseGrpc.LeaseBlockingStub etcd = LeaseGrpc.newBlockingStub(channel);
       for (int i : List.of(2, 0, 3, 1)) {
-        var unused = etcd.leaseGrant(LeaseGrantRequest.newBuilder()
+        var _ = etcd.leaseGrant(LeaseGrantRequest.newBuilder()
             .setID(byExpiry.get(i))
             .setTTL(1_000L * (i + 1))
             .build());

@@ -380,7 +380,7 @@ class RequestLimitsIT {
           .getHeader()
           .getRevision();
     }
-    var unused = kv.compact(
+    var _ = kv.compact(
         CompactionRequest.newBuilder().setRevision(deleted).setPhysical(true).build());
     Objects.requireNonNull(reader.call).request(Integer.MAX_VALUE);
     Object last = reader.next();

@@ -90,7 +90,7 @@ class RollingRestartIT {
       // Connects as soon as a store has bound its port.
       channel.resetConnectBackoff();
       try {
-        var unused = KVGrpc.newBlockingStub(channel)
+        var _ = KVGrpc.newBlockingStub(channel)
             .withWaitForReady()
             .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());

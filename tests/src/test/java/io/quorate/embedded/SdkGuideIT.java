@@ -37,28 +37,6 @@ class SdkGuideIT {
       String user = login.name(), password = login.password();
       """;
 
-  private static final String CLASS = """
-      import com.fasterxml.jackson.databind.ObjectMapper;
-      import io.quorate.client.*;
-      import io.quorate.client.lease.*;
-      import io.quorate.client.recipe.*;
-      import io.quorate.client.txn.*;
-      import io.quorate.client.typed.*;
-      import io.quorate.client.watch.*;
-      import io.quorate.model.*;
-      import java.time.Duration;
-      import java.util.*;
-      import java.util.concurrent.CompletableFuture;
-      import java.util.concurrent.TimeUnit;
-      import java.util.concurrent.atomic.AtomicReference;
-      import java.util.concurrent.atomic.LongAdder;
-      public class Example%s {
-        public static void run(ClientConfig connection, KvClient shared, java.io.PrintStream out) throws Exception {
-          %s
-        }
-      }
-      """;
-
   @Test
   void examplesRunTwice(EmbeddedCluster cluster, QuorateClient client, @TempDir Path directory)
       throws Exception {
@@ -115,7 +93,31 @@ class SdkGuideIT {
     if (!body.contains("QuorateClient client")) {
       body = "KvClient client = shared; BlockingClient kv = client.blocking();\n" + body;
     }
-    return CLASS.formatted(number, IMPORT.matcher(body).replaceAll(""));
+    return asClass(number, IMPORT.matcher(body).replaceAll(""));
+  }
+
+  private static String asClass(int number, String body) {
+    return """
+      import com.fasterxml.jackson.databind.ObjectMapper;
+      import io.quorate.client.*;
+      import io.quorate.client.lease.*;
+      import io.quorate.client.recipe.*;
+      import io.quorate.client.txn.*;
+      import io.quorate.client.typed.*;
+      import io.quorate.client.watch.*;
+      import io.quorate.model.*;
+      import java.time.Duration;
+      import java.util.*;
+      import java.util.concurrent.CompletableFuture;
+      import java.util.concurrent.TimeUnit;
+      import java.util.concurrent.atomic.AtomicReference;
+      import java.util.concurrent.atomic.LongAdder;
+      public class Example%s {
+        public static void run(ClientConfig connection, KvClient shared, java.io.PrintStream out) throws Exception {
+          %s
+        }
+      }
+      """.formatted(number, body);
   }
 
   private static void compile(List<String> examples, Path directory) throws IOException {

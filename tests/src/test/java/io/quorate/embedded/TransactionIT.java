@@ -311,7 +311,7 @@ class TransactionIT {
         continue;
       }
       try {
-        var unused = kv.transact(tx -> {
+        var _ = kv.transact(tx -> {
           long source = balance(tx.get(from).orElseThrow());
           long target = balance(tx.get(to).orElseThrow());
           tx.put(from, key(Long.toString(source - amount)));
@@ -402,7 +402,7 @@ class TransactionIT {
     var all = IntStream.range(0, 4)
         .mapToObj(thread -> CompletableFuture.runAsync(() -> {
           for (int i = 0; i < each; i++) {
-            var unused = kv.transact(
+            var _ = kv.transact(
                 tx -> {
                   long count = balance(tx.get(key("b/count")).orElseThrow()) + 1;
                   tx.put(key("b/count"), key(Long.toString(count)));

@@ -65,7 +65,7 @@ class UnreadResponsesIT {
             config.cacheBytes(), config.limits().withMemory(MEMORY, Duration.ofMillis(300))))
         .start();
     for (int i = 0; i < KEYS; i++) {
-      var unused = cluster
+      var _ = cluster
           .client()
           .put(Bytes.utf8("large/" + i), Bytes.wrap(new byte[VALUE_BYTES]))
           .join();
@@ -181,7 +181,7 @@ class UnreadResponsesIT {
         watchers.add(post("/v3/watch", "{\"create_request\":{\"key\":\"d2F0Y2hlZA==\"}}"));
       }
       for (int i = 0; i < 20; i++) {
-        var unused = cluster
+        var _ = cluster
             .client()
             .put(Bytes.utf8("watched"), Bytes.wrap(new byte[VALUE_BYTES]))
             .join();
@@ -221,7 +221,7 @@ class UnreadResponsesIT {
     try {
       Awaitility.await().atMost(TIMEOUT).until(() -> {
         try {
-          var unused = KVGrpc.newBlockingStub(channel).put(put);
+          var _ = KVGrpc.newBlockingStub(channel).put(put);
           return true;
         } catch (StatusRuntimeException refused) {
           assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);

@@ -179,7 +179,7 @@ class UserTransactionIT {
     try (QuorateClient crashing = QuorateClient.open(config("root")
         .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofMinutes(1)))
         .withCommitSteps(step -> !last.isInstance(step)))) {
-      var unused = crashing
+      var _ = crashing
           .txn()
           .then(TxnOp.put(key("z/" + committed), key("1")), TxnOp.put(locked, key("1")))
           .commit()

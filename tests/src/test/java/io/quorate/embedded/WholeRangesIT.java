@@ -18,7 +18,6 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.txn.CommitStep;
-import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchOptions;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -133,7 +133,7 @@ class WholeRangesIT {
   @Test
   void aDeletionOfAClientThatDiesIsAllOrNothing() throws Exception {
     KeyRange range = KeyRange.prefix(utf8("b/"));
-    var unused = load("b/", KEYS);
+    var _ = load("b/", KEYS);
     long lease = client.leases().grant(600).join().id();
     client
         .put(utf8("b/leased"), Bytes.EMPTY, PutOptions.DEFAULT.withLease(lease))
@@ -152,9 +152,18 @@ class WholeRangesIT {
   }
 
   @Test
-  void writesIntoADeletedRangeDoNotWaitForItsOtherKeys() throws Exception {
-    KeyRange range = KeyRange.prefix(utf8("f/"));
-    List<Bytes> keys = load("f/", 5_000);
+  void writesIntoADeletedRangeDoNotWaitForItsOtherKeys() {
+    // The region continues the deletion by itself, and may be faster than the writes.
+    AtomicInteger round = new AtomicInteger();
+    await("writes that end before the deletion")
+        .atMost(TIMEOUT)
+        .until(() -> writesEndFirst("f/" + round.incrementAndGet() + "/"));
+  }
+
+  /** Writes into a range during its deletion, and returns whether that was still in progress. */
+  private boolean writesEndFirst(String prefix) throws Exception {
+    KeyRange range = KeyRange.prefix(utf8(prefix));
+    List<Bytes> keys = load(prefix, 5_000);
     List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
     WatchOptions fromNow = WatchOptions.DEFAULT.from(client.snapshot().join().revision() + 1);
     var watch = client.watch(range, fromNow, update -> events.addAll(update.events()));
@@ -172,32 +181,25 @@ class WholeRangesIT {
           .join();
 
       List<Bytes> written = List.of(keys.get(4_000), keys.get(2_000), keys.get(4_999));
+      boolean inProgress =
+          !client.locks(KeyRange.single(keys.get(3_000)), 1).join().isEmpty();
       assertThat(client.range(range).join().kvs())
           .allMatch(kv -> kv.version() == 1)
           .extracting(KeyValue::key)
           .containsExactlyInAnyOrderElementsOf(written);
-      List<ForeignLock> left = client.locks(KeyRange.single(keys.get(3_000)), 1).join();
-      assertThat(left).as("the deletion is still in progress").hasSize(1);
-      client
-          .lockResolver()
-          .clear(
-              left.get(0).owner(),
-              List.of(range),
-              /* old= */ false,
-              System.nanoTime() + TIMEOUT.toNanos())
-          .join();
 
       await().atMost(TIMEOUT).until(() -> events.size() >= keys.size() + written.size());
       assertThat(events.stream().map(WatchEvent::key).toList())
           .isEqualTo(Stream.concat(keys.stream(), written.stream()).toList());
       awaitNoLocks();
+      return inProgress;
     }
   }
 
   @Test
   void concurrentWritesAreBeforeOrAfterTheDeletion() throws Exception {
     KeyRange range = KeyRange.prefix(utf8("c/"));
-    var unused = load("c/", KEYS);
+    var _ = load("c/", KEYS);
     CompletableFuture<DeleteResult> deletion = client.deleteRange(range, PATIENT);
     Map<Bytes, Long> written = new TreeMap<>();
     for (int i = 0; !deletion.isDone() || i % 10 != 0; i++) {

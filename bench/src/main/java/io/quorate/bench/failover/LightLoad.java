@@ -104,7 +104,7 @@ final class LightLoad {
     List<Figures.Request> requests = List.copyOf(ended);
     ended.clear();
     // An event that is still missing then counts with the time until then.
-    boolean unused = Waits.untilConfirmed(
+    boolean _ = Waits.untilConfirmed(
         () -> requests.stream()
             .allMatch(request -> request.revision() == 0
                 || request.began() < from

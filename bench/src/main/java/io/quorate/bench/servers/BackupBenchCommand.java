@@ -208,7 +208,7 @@ public final class BackupBenchCommand implements Callable<Integer> {
   private void measureBeside(
       LoadGenerator light, ServerProcesses servers, String what, LoggedProgram program)
       throws IOException, InterruptedException {
-    var unused = light.interval();
+    var _ = light.interval();
     measure(servers, what, program);
     print(what + ": client's p99", "%.0f ms", light.interval().getValueAtPercentile(99) / 1e6);
   }

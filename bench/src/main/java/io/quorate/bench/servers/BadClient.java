@@ -8,9 +8,10 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -27,10 +28,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -49,7 +47,9 @@ enum BadClient {
       try (QuorateClient client = QuorateClient.connect(String.join(",", servers))) {
         client.blocking().transact(transaction -> {
           int keys = transaction.range(KeyRange.prefix(Bytes.utf8(PREFIX))).size();
-          LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(7));
+          CompletableFuture.runAsync(
+                  () -> {}, CompletableFuture.delayedExecutor(7, TimeUnit.SECONDS))
+              .join();
           transaction.put(Bytes.utf8("sum"), Bytes.utf8(Integer.toString(keys)));
           return keys;
         });
@@ -63,7 +63,7 @@ enum BadClient {
   /** 300 watchers that read nothing, and values of 1 MB. */
   VANISHED_WATCHERS {
     @Override
-    String run(List<String> servers) {
+    String run(List<String> servers) throws InterruptedException {
       List<ManagedChannel> channels =
           Stream.generate(() -> connect(servers.getFirst())).limit(300).toList();
       try {
@@ -75,17 +75,18 @@ enum BadClient {
               .setCreateRequest(
                   WatchCreateRequest.newBuilder().setKey(key("")).setRangeEnd(end(PREFIX)))
               .build());
-          var unused = KVGrpc.newBlockingStub(channel)
+          var _ = KVGrpc.newBlockingStub(channel)
               .range(RangeRequest.newBuilder().setKey(key("")).build());
         }
-        for (int i = 0; i < 5; i++) {
-          var unused = KVGrpc.newBlockingStub(channels.getFirst())
-              .put(PutRequest.newBuilder()
-                  .setKey(key("large"))
-                  .setValue(ByteString.copyFrom(new byte[1_000_000]))
-                  .build());
-          LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-        }
+        PutRequest large = PutRequest.newBuilder()
+            .setKey(key("large"))
+            .setValue(ByteString.copyFrom(new byte[1_000_000]))
+            .build();
+        LoadGenerator load = new LoadGenerator(1);
+        load.send(
+            Schedule.atRate(1).limit(5), (_, _) -> put(KVGrpc.newStub(channels.getFirst()), large));
+        load.drain();
+        load.requireNoFailure();
         return "";
       } finally {
         channels.forEach(ManagedChannel::shutdownNow);
@@ -124,16 +125,16 @@ enum BadClient {
    */
   RETRY_STORM {
     @Override
-    String run(List<String> servers) {
+    String run(List<String> servers) throws InterruptedException {
       List<ManagedChannel> channels = IntStream.range(0, 30)
           .mapToObj(i -> connect(servers.get(i % servers.size())))
           .toList();
       try {
-        var unused = putsPerSecond(channels, 256);
+        var _ = putsPerSecond(channels, 256);
         long capacity = putsPerSecond(channels, 256);
         int clients = (int) Math.min(STORM_CLIENTS_MAX, 10 * capacity);
-        return "%d of %d puts a second with %d clients"
-            .formatted(putsPerSecond(channels, clients), capacity, clients);
+        return putsPerSecond(channels, clients) + " of " + capacity + " puts a second with "
+            + clients + " clients";
       } finally {
         channels.forEach(ManagedChannel::shutdownNow);
       }
@@ -144,14 +145,14 @@ enum BadClient {
   LARGE_DELETION {
     @Override
     void prepare(List<String> servers) {
-      var unused = withStub(servers, kv -> {
+      var _ = withStub(servers, kv -> {
         IntStream.range(0, 400_000 / 100).parallel().forEach(batch -> {
           TxnRequest.Builder puts = TxnRequest.newBuilder();
           IntStream.range(0, 100)
               .forEach(i -> puts.addSuccessBuilder()
                   .getRequestPutBuilder()
                   .setKey(key("a/" + batch + "/" + i)));
-          var unusedResponse = kv.txn(puts.build());
+          var _ = kv.txn(puts.build());
         });
         return "";
       });
@@ -181,7 +182,7 @@ enum BadClient {
   void prepare(List<String> servers) {}
 
   /** Returns what the client itself has got. */
-  abstract String run(List<String> servers);
+  abstract String run(List<String> servers) throws InterruptedException;
 
   static ManagedChannel connect(String address) {
     return NettyChannelBuilder.forTarget(address)
@@ -230,41 +231,22 @@ enum BadClient {
     }
   }
 
-  private static long putsPerSecond(List<ManagedChannel> channels, int clients) {
-    long until = System.nanoTime() + STORM_TIME.toNanos();
-    LongAdder done = new LongAdder();
-    CompletableFuture<?>[] all = new CompletableFuture<?>[clients];
-    for (int i = 0; i < clients; i++) {
-      CompletableFuture<Void> finished = new CompletableFuture<>();
-      all[i] = finished;
-      repeat(
-          channels.get(i % channels.size()),
-          PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("storm/" + i)).build(),
-          until,
-          done,
-          finished);
-    }
-    CompletableFuture.allOf(all).join();
-    return done.sum() / STORM_TIME.toSeconds();
+  private static long putsPerSecond(List<ManagedChannel> channels, int clients)
+      throws InterruptedException {
+    LoadGenerator load = new LoadGenerator(clients)
+        .startClients(random -> put(
+            KVGrpc.newStub(channels.get(random.nextInt(channels.size())))
+                .withDeadlineAfter(Duration.ofSeconds(1)),
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("storm/" + random.nextInt(STORM_CLIENTS_MAX)))
+                .build()));
+    return Math.round(
+        load.measureAndStop("", "put", Duration.ZERO, STORM_TIME, List.of()).perSecond());
   }
 
-  private static void repeat(
-      ManagedChannel channel,
-      PutRequest put,
-      long until,
-      LongAdder done,
-      CompletableFuture<Void> finished) {
-    if (System.nanoTime() - until >= 0) {
-      finished.complete(null);
-      return;
-    }
+  private static CompletableFuture<Void> put(KVGrpc.KVStub kv, PutRequest put) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    KVGrpc.newStub(channel)
-        .withDeadlineAfter(Duration.ofSeconds(1))
-        .put(put, observer(response -> done.increment(), ended));
-    Futures.onComplete(
-        ended,
-        ForkJoinPool.commonPool(),
-        (result, failure) -> repeat(channel, put, until, done, finished));
+    kv.put(put, observer(_ -> {}, ended));
+    return ended;
   }
 }

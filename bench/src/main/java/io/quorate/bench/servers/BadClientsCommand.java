@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +42,7 @@ public final class BadClientsCommand implements Callable<Integer> {
   private List<BadClient> kinds = List.of(BadClient.values());
 
   @Override
-  public Integer call() throws IOException, InterruptedException, ExecutionException {
+  public Integer call() throws IOException, InterruptedException {
     System.out.println(
         "| system | bad client | failed requests | lease | longest on other keys | longest on its keys | the bad client got |\n|---|---|---|---|---|---|---|");
     measure("Quorate", options.program(), kinds);
@@ -58,14 +57,15 @@ public final class BadClientsCommand implements Callable<Integer> {
 
   /** Fails if a server ends. */
   private void measure(String system, List<String> program, List<BadClient> bad)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     try (ScratchDirectory scratch =
             new ScratchDirectory(Files.createTempDirectory("quorate-bad-clients"));
         ServerProcesses servers = new ServerProcesses(scratch.path(), options.basePort())) {
       servers.startInitial(program);
       List<String> addresses = List.of(servers.initialAddresses().split(",", -1));
-      try (LightClient _ = new LightClient(addresses.getFirst())) {
+      try (LightClient light = new LightClient(addresses.getFirst())) {
         Thread.sleep(WARM_UP);
+        var _ = light.finish();
       }
       for (BadClient kind : bad) {
         kind.prepare(addresses);

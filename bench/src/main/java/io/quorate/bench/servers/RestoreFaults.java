@@ -58,7 +58,7 @@ record RestoreFaults(
         servers.await(
             at + " keys are restored", () -> !running.isAlive() || count(inspector) >= at);
         if (!running.isAlive()) {
-          var unused = restore.awaitSuccess(running);
+          var _ = restore.awaitSuccess(running);
           throw new IllegalStateException("the restore has ended before all faults");
         }
         Fault fault = next(round, random);
@@ -84,7 +84,7 @@ record RestoreFaults(
           signal("-CONT", running);
         }
       }
-      var unused = restore.awaitSuccess(command);
+      var _ = restore.awaitSuccess(command);
     } finally {
       command.destroyForcibly();
     }

@@ -70,7 +70,7 @@ final class FanOut {
     LoadGenerator puts =
         new LoadGenerator(parameters.inFlight()).start(Schedule.UNPACED, this::put);
     Thread.sleep(warmUp.toMillis());
-    Histogram unused = latency.getIntervalHistogram();
+    var _ = latency.getIntervalHistogram();
     long eventsBefore = events.get();
     ProcessCost before = ProcessCost.of(pids);
     long startedAt = System.nanoTime();

@@ -158,7 +158,7 @@ public final class LeaseLoadCommand implements Callable<Integer> {
     sessions.forEach(Session::orphan);
     TimeUnit.SECONDS.sleep(ttl * 2 / 3);
     // From now on the first leases may expire.
-    Histogram unused = puts.interval();
+    var _ = puts.interval();
     while (!keeper.leases().list().join().isEmpty()) {
       Thread.sleep(POLL_MILLIS);
     }

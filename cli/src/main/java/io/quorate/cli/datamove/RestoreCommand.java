@@ -170,7 +170,7 @@ public final class RestoreCommand implements Callable<Integer> {
           "--bump-revision cannot be used with --prefix, whose keys get new revisions");
     }
     // Wrong options are reported before the source is read.
-    var unused = transfer.parallel();
+    var _ = transfer.parallel();
     CopyContents copy = from.contents(
         new ArchivePoint(revision, Optional.ofNullable(time), timeline, resume), leaseTtl);
     String named = all ? "" : cluster.namespace();

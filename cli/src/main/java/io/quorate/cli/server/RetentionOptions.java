@@ -54,7 +54,7 @@ public final class RetentionOptions {
   /** Returns the options as settings of a cluster's placement drivers. Defaults are omitted. */
   public Map<String, String> settings() {
     // Validate now: an error of a background process would be easy to miss.
-    HistoryLimits unused = limits();
+    var _ = limits();
     Map<String, String> settings = new LinkedHashMap<>();
     if (!mode.equals(MODE)) {
       settings.put("pd.auto-compaction-mode", mode);

@@ -25,7 +25,7 @@ class ServerTlsOptionsTest {
 
   private static ListenerTls clients(String... more) {
     Server server = new Server();
-    var unused = new CommandLine(server).parseArgs(more);
+    var _ = new CommandLine(server).parseArgs(more);
     return server.tls.clients().orElseThrow();
   }
 
@@ -59,7 +59,7 @@ class ServerTlsOptionsTest {
   @Test
   void restrictionsApplyToTheirPorts() {
     Server server = new Server();
-    var unused = new CommandLine(server)
+    var _ = new CommandLine(server)
         .parseArgs(
             "--cert-file=c",
             "--key-file=k",
@@ -88,7 +88,7 @@ class ServerTlsOptionsTest {
     assertThatThrownBy(() -> clients("--cert-file=c", "--key-file=k", "--client-crl-file=r"))
         .hasMessageContaining("needs client certificates");
     Server server = new Server();
-    var unused = new CommandLine(server).parseArgs("--peer-cert-allowed-cn=a");
+    var _ = new CommandLine(server).parseArgs("--peer-cert-allowed-cn=a");
     assertThatThrownBy(server.tls::outbound).hasMessageContaining("need TLS");
     assertThatThrownBy(server.tls::peerNamesAtClientPort)
         .hasMessageContaining("needs certificates");
@@ -111,7 +111,7 @@ class ServerTlsOptionsTest {
   @Test
   void onlyThePeerPortIsLimitedToTheAuthoritiesOfPeers() {
     Server server = new Server();
-    var unused = new CommandLine(server)
+    var _ = new CommandLine(server)
         .parseArgs(
             "--cert-file=c",
             "--key-file=k",

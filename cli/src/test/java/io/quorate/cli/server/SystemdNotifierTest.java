@@ -35,8 +35,8 @@ class SystemdNotifierTest {
           received.complete(packet.content().toString(StandardCharsets.US_ASCII));
         }
       });
-      var unused = loop.next().register(socket).syncUninterruptibly();
-      var unusedBinding = socket
+      var _ = loop.next().register(socket).syncUninterruptibly();
+      var _ = socket
           .bind(new DomainSocketAddress(prefix.replace('@', '\0') + name))
           .syncUninterruptibly();
 

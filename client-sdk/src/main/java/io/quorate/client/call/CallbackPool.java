@@ -206,6 +206,7 @@ public final class CallbackPool implements Executor, AutoCloseable {
    * spare threads, which end when they are idle.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public void close() {
     spare.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     ForkJoinPool pool = own;
@@ -217,7 +218,7 @@ public final class CallbackPool implements Executor, AutoCloseable {
         Thread.currentThread() instanceof ForkJoinWorkerThread worker && worker.getPool() == pool;
     try {
       if (!insideCallback) {
-        boolean unused = pool.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        var _ = pool.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -299,7 +299,7 @@ public final class RangeScan {
 
   private CompletableFuture<RangeResult> page(KeyRange part, RangeOptions how) {
     RangeRequest.Builder request = Messages.page(part, how);
-    if (memory != AnswerMemory.UNLIMITED) {
+    if (!memory.equals(AnswerMemory.UNLIMITED)) {
       // Many small keys need much more heap than their bytes. Small pages let the caller count them
       // in time.
       request.setPageBytes(COUNTED_PAGE_BYTES);

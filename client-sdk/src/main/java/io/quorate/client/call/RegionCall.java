@@ -302,7 +302,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     } else {
       // A result is null only for Void operations, and there are none.
       @SuppressWarnings("NullAway")
-      boolean unused = future.complete(value);
+      var _ = future.complete(value);
     }
   }
 
@@ -329,7 +329,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       }
       request.setNewestKnown(newestKnown).setRepeated(outcomeUnknown);
     }
-    if (caller.authorization() != Authorization.NONE) {
+    if (!caller.authorization().equals(Authorization.NONE)) {
       // At every feature level: this client may not have learned it, and older stores ignore this.
       authRevision = caller.authorization().revision();
       request.setAuthRevision(authRevision);
@@ -383,7 +383,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       client.locked(this, response);
     } else if (body == Response.BodyCase.REFUSAL) {
       refused(response.getRefusal(), deliveries);
-    } else if (response.getAuthChanged() && caller.authorization() != Authorization.NONE) {
+    } else if (response.getAuthChanged() && !caller.authorization().equals(Authorization.NONE)) {
       client.reauthorize(this, caller.authorization().recheck(authRevision));
     } else if (body == Response.BodyCase.REGION_ERROR) {
       client.failed(this, new Failure.Answered(Wire.error(response.getRegionError())), deliveries);

@@ -155,7 +155,7 @@ public final class RegionClient implements CallOwner {
         operation.hasIdempotencyKey() && config.retriesWrites(),
         direct,
         caller);
-    if (config.tracer() != RequestTracer.NONE) {
+    if (!config.tracer().equals(RequestTracer.NONE)) {
       call.trace(config.tracer());
     }
     if (limits.admits(operation)) {

@@ -28,7 +28,7 @@ public record Witnesses(LocalReplicas replicas, OracleClient oracle) {
    * above it.
    */
   void addTo(Request.Builder request) {
-    if (replicas == LocalReplicas.NONE || !request.hasRange()) {
+    if (replicas.equals(LocalReplicas.NONE) || !request.hasRange()) {
       return;
     }
     RangeRequest range = request.getRange();

@@ -321,7 +321,7 @@ public final class OperationDispatcher {
           () -> OneRegionFirst.orElse(
               overRegions.get(),
               refused -> refused.code() == RefusalCode.PERMISSION_DENIED
-                  && memory.authorization() == Authorization.NONE
+                  && memory.authorization().equals(Authorization.NONE)
                   && regions.features().has(Protocol.DELEGATED_TXNS),
               refused -> regions.execute(new DelegatedTxn(commit), deadlineNanos, direct)));
     }

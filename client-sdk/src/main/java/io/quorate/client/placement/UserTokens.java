@@ -77,6 +77,7 @@ public final class UserTokens implements CallTokens {
     return fetched;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   private synchronized void keep(CompletableFuture<Optional<String>> token, long until) {
     if (held == token) {
       staleNanos = until;

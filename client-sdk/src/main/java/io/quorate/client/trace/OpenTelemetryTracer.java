@@ -13,7 +13,6 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
 import io.quorate.api.Api;
 import io.quorate.trace.RequestTracer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -28,17 +27,8 @@ public final class OpenTelemetryTracer implements RequestTracer {
   private static final String AGENT = "io.opentelemetry.javaagent.OpenTelemetryAgent";
   private static final TextMapPropagator W3C = W3CTraceContextPropagator.getInstance();
 
-  private static final TextMapGetter<String> HEADER = new TextMapGetter<>() {
-    @Override
-    public Iterable<String> keys(String parent) {
-      return List.of(TRACEPARENT);
-    }
-
-    @Override
-    public @Nullable String get(@Nullable String parent, String key) {
-      return key.equals(TRACEPARENT) ? parent : null;
-    }
-  };
+  private static final TextMapGetter<String> HEADER =
+      (parent, key) -> key.equals(TRACEPARENT) ? parent : null;
 
   private final Tracer tracer;
 
@@ -48,7 +38,7 @@ public final class OpenTelemetryTracer implements RequestTracer {
 
   /** A tracer for {@code ClientConfig.withTracer}. */
   public static RequestTracer of(OpenTelemetry telemetry) {
-    return telemetry.getTracerProvider() == TracerProvider.noop()
+    return telemetry.getTracerProvider().equals(TracerProvider.noop())
         ? NONE
         : new OpenTelemetryTracer(telemetry.getTracer(SCOPE));
   }

@@ -28,7 +28,7 @@ public final class GrpcTrial {
         .directExecutor()
         .build();
     try {
-      var unused = PlacementServiceGrpc.newStub(channel)
+      var _ = PlacementServiceGrpc.newStub(channel)
           .getChannel()
           .newCall(PlacementServiceGrpc.getMembersMethod(), CallOptions.DEFAULT);
     } finally {

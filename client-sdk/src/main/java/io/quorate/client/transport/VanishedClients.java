@@ -5,8 +5,9 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollTcpInfo;
+import io.quorate.concurrent.TaskScheduler;
+import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Closes the connections of a port whose client's machine has acknowledged nothing for 15 s. The
@@ -26,9 +27,11 @@ final class VanishedClients extends ChannelInboundHandlerAdapter {
     connection.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_SECONDS);
     connection.config().setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_SECONDS);
     connection.config().setOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
-    Future<?> checks = port.executor()
-        .scheduleWithFixedDelay(
-            () -> check(connection), PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
+    Future<?> checks = TaskScheduler.every(
+        port.executor(),
+        Duration.ofSeconds(PROBE_SECONDS),
+        "check of a connection",
+        () -> check(connection));
     ChannelFutures.ignore(connection.closeFuture().addListener(closed -> checks.cancel(false)));
     port.fireChannelRead(connection);
   }

@@ -265,18 +265,14 @@ final class Committer {
                 CompletableFuture.allOf(),
                 deadlineNanos);
           }
-          Verdict verdict;
-          if (event instanceof CommitEvent.Committed committed) {
-            verdict = new CommitStep.Done(committed.revision());
-          } else if (event instanceof CommitEvent.Locked locked) {
-            verdict = new Conflict("another transaction holds a lock", locked.locks());
-          } else if (event instanceof CommitEvent.Conflicted conflicted) {
-            verdict = new Conflict(conflicted);
-          } else if (event instanceof CommitEvent.Refused refused) {
-            verdict = new Refusal(refused.code(), refused.message());
-          } else {
-            throw new IllegalStateException("a one-phase transaction returned " + event);
-          }
+          Verdict verdict = switch (event) {
+            case CommitEvent.Committed committed -> new CommitStep.Done(committed.revision());
+            case CommitEvent.Locked locked ->
+              new Conflict("another transaction holds a lock", locked.locks());
+            case CommitEvent.Conflicted conflicted -> new Conflict(conflicted);
+            case CommitEvent.Refused refused -> new Refusal(refused.code(), refused.message());
+            default -> throw new IllegalStateException("a one-phase transaction returned " + event);
+          };
           return result(head.id(), verdict, part.writes());
         });
   }

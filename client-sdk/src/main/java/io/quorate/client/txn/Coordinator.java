@@ -170,27 +170,22 @@ public final class Coordinator {
 
   /** Processes an event and returns the next steps. */
   public List<CommitStep> on(CommitEvent event) {
-    if (event instanceof TimeUp time) {
-      onTimeUp(time.why());
-    } else if (event instanceof Stamped assigned) {
-      onRevisionAssigned(assigned.revision());
-    } else if (event instanceof Unstamped) {
-      onRevisionFailed();
-    } else if (event instanceof BeatDue) {
-      onHeartbeatDue();
-    } else if (event instanceof BeatRefused) {
-      onHeartbeatRefused();
-    } else if (event instanceof Moved moved) {
-      onMoved(moved);
-    } else if (event instanceof Silent silent) {
-      onSilent(slots.get(silent.part()), silent.why());
-    } else {
-      switch (phase) {
-        case PREWRITING, REQUESTING_REVISION -> beforeCommit(event);
-        case COMMITTING -> whileCommitting(event);
-        case FINISHING -> whileFinishing(event);
-        case ABORTING -> whileAborting(event);
-        case ENDED -> {}
+    switch (event) {
+      case TimeUp time -> onTimeUp(time.why());
+      case Stamped assigned -> onRevisionAssigned(assigned.revision());
+      case Unstamped _ -> onRevisionFailed();
+      case BeatDue _ -> onHeartbeatDue();
+      case BeatRefused _ -> onHeartbeatRefused();
+      case Moved moved -> onMoved(moved);
+      case Silent silent -> onSilent(slots.get(silent.part()), silent.why());
+      default -> {
+        switch (phase) {
+          case PREWRITING, REQUESTING_REVISION -> beforeCommit(event);
+          case COMMITTING -> whileCommitting(event);
+          case FINISHING -> whileFinishing(event);
+          case ABORTING -> whileAborting(event);
+          case ENDED -> {}
+        }
       }
     }
     return taken();

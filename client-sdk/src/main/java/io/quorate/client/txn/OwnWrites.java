@@ -3,7 +3,6 @@ package io.quorate.client.txn;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +68,6 @@ final class OwnWrites {
         merged.remove(key);
       }
     });
-    return new ArrayList<>(merged.values());
+    return List.copyOf(merged.values());
   }
 }

@@ -21,16 +21,16 @@ final class PermissionCheck {
   /**
    * Returns whether the locked parts are still permitted. Never fails.
    *
-   * @param stamped whether PD has just responded with the commit revision
+   * @param revisionIsFresh whether PD has just responded with the commit revision
    */
   CompletableFuture<Boolean> permits(
-      CommitRequests.Head head, List<Part> locked, boolean stamped, long deadlineNanos) {
+      CommitRequests.Head head, List<Part> locked, boolean revisionIsFresh, long deadlineNanos) {
     // No change of users is acknowledged in less time.
-    boolean asksPd = !stamped
+    boolean queriesPd = !revisionIsFresh
         && authRevision > 0
         && System.nanoTime() - startedNanos > AuthLease.ACK_AFTER.toNanos();
     CompletableFuture<?> known =
-        asksPd ? requests.current(deadlineNanos) : CompletableFuture.allOf();
+        queriesPd ? requests.current(deadlineNanos) : CompletableFuture.allOf();
     return known
         .thenCompose(now -> {
           CompletableFuture<Boolean> held = CompletableFuture.completedFuture(true);

@@ -93,12 +93,14 @@ public final class RegionTxnCalls implements CommitRequests {
 
   @Override
   public CommitRequests with(Authorization authorization) {
-    return authorization == Authorization.NONE ? this : new RegionTxnCalls(this, authorization);
+    return authorization.equals(Authorization.NONE)
+        ? this
+        : new RegionTxnCalls(this, authorization);
   }
 
   @Override
   public long authRevision() {
-    return sender.caller().authorization() == Authorization.NONE
+    return sender.caller().authorization().equals(Authorization.NONE)
         ? oracle.newestKnown().authRevision()
         : 0;
   }

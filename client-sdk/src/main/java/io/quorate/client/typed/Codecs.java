@@ -90,7 +90,7 @@ public final class Codecs {
         message -> {
           Bytes bytes = Bytes.wrap(message.toByteArray());
           // A message may lack required fields, or be nested deeper than the parser allows.
-          var unused = decoder.apply(bytes);
+          var _ = decoder.apply(bytes);
           return bytes;
         },
         decoder);

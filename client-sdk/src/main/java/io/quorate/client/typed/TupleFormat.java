@@ -41,40 +41,43 @@ final class TupleFormat {
   }
 
   private static void write(ByteArrayOutputStream out, @Nullable Object element, int depth) {
-    if (element == null) {
-      out.write(NULL);
-      if (depth > 0) {
-        out.write(ESCAPE);
+    switch (element) {
+      case Bytes bytes -> writeEscaped(out, BYTES, bytes);
+      case String text -> writeEscaped(out, STRING, Utf8.encode(text));
+      case Tuple nested -> {
+        requireDepth(depth);
+        out.write(NESTED);
+        nested.elements().forEach(inner -> write(out, inner, depth + 1));
+        out.write(NULL);
       }
-    } else if (element instanceof Bytes bytes) {
-      writeEscaped(out, BYTES, bytes);
-    } else if (element instanceof String text) {
-      writeEscaped(out, STRING, Utf8.encode(text));
-    } else if (element instanceof Tuple nested) {
-      requireDepth(depth);
-      out.write(NESTED);
-      nested.elements().forEach(inner -> write(out, inner, depth + 1));
-      out.write(NULL);
-    } else if (element instanceof Long number) {
-      // Negative numbers are in one's complement. The magnitude of the least one is right as an
-      // unsigned number.
-      int length =
-          (Long.SIZE + 7 - Long.numberOfLeadingZeros(number < 0 ? -number : number)) / Byte.SIZE;
-      out.write(number < 0 ? ZERO - length : ZERO + length);
-      writeBits(out, number < 0 ? number - 1 : number, length);
-    } else if (element instanceof Double number) {
-      long bits = Double.doubleToLongBits(number);
-      out.write(DOUBLE);
-      writeBits(out, bits < 0 ? ~bits : bits ^ Long.MIN_VALUE, Long.BYTES);
-    } else if (element instanceof Boolean flag) {
-      out.write(flag ? TRUE : FALSE);
-    } else if (element instanceof UUID id) {
-      out.write(UUID_CODE);
-      writeBits(out, id.getMostSignificantBits(), Long.BYTES);
-      writeBits(out, id.getLeastSignificantBits(), Long.BYTES);
-    } else {
-      throw new IllegalArgumentException(
-          "a tuple cannot hold a " + element.getClass().getName());
+      case Long number -> {
+        // Negative numbers are in one's complement. The magnitude of the least one is right as an
+        // unsigned number.
+        int length =
+            (Long.SIZE + 7 - Long.numberOfLeadingZeros(number < 0 ? -number : number)) / Byte.SIZE;
+        out.write(number < 0 ? ZERO - length : ZERO + length);
+        writeBits(out, number < 0 ? number - 1 : number, length);
+      }
+      case Double number -> {
+        long bits = Double.doubleToLongBits(number);
+        out.write(DOUBLE);
+        writeBits(out, bits < 0 ? ~bits : bits ^ Long.MIN_VALUE, Long.BYTES);
+      }
+      case Boolean flag -> out.write(flag ? TRUE : FALSE);
+      case UUID id -> {
+        out.write(UUID_CODE);
+        writeBits(out, id.getMostSignificantBits(), Long.BYTES);
+        writeBits(out, id.getLeastSignificantBits(), Long.BYTES);
+      }
+      case null -> {
+        out.write(NULL);
+        if (depth > 0) {
+          out.write(ESCAPE);
+        }
+      }
+      default ->
+        throw new IllegalArgumentException(
+            "a tuple cannot hold a " + element.getClass().getName());
     }
   }
 

@@ -230,7 +230,7 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
     for (WatchMerge.Part part : merge().replace(regionWatch.part(), pieces)) {
       fresh.add(add(part));
     }
-    return fresh;
+    return List.copyOf(fresh);
   }
 
   /**

@@ -284,7 +284,7 @@ final class SimTransactions {
 
   private void write(TxnMutation write, long revision) {
     if (write.hasPut()) {
-      var unused = keyspace.put(
+      var _ = keyspace.put(
           PutRequest.newBuilder()
               .setKey(write.getKey())
               .setValue(write.getPut().getValue())
@@ -292,7 +292,7 @@ final class SimTransactions {
               .build(),
           revision);
     } else {
-      var unused = keyspace.delete(
+      var _ = keyspace.delete(
           DeleteRangeRequest.newBuilder()
               .setRange(Wire.range(KeyRange.single(Bytes.of(write.getKey()))))
               .build(),

@@ -184,7 +184,7 @@ class CoordinatorProperties {
         // The request or the response is lost.
         if (random.nextBoolean()) {
           onTheWay.add(() -> {
-            var unused = request.get();
+            var _ = request.get();
           });
         }
         onTheWay.add(() -> onEvent(new Silent(part.number(), "?")));

@@ -39,7 +39,7 @@ class TxnRunProperties {
     Random random = new Random(seed);
     SimKeyspace keyspace = new SimKeyspace();
     for (int i = 0; i < random.nextInt(20); i++) {
-      var unused = keyspace.put(
+      var _ = keyspace.put(
           PutRequest.newBuilder()
               .setKey(key(random).toByteString())
               .setValue(value(random).toByteString())

@@ -48,7 +48,7 @@ public final class ClientHost implements AutoCloseable {
   public final class Use implements AutoCloseable {
     private final Entry entry;
 
-    Use(Entry entry) {
+    private Use(Entry entry) {
       this.entry = entry;
     }
 

@@ -69,8 +69,8 @@ public final class ArchiveCheck {
   public static Map<String, OfNamespace> each(FileStorage storage) {
     CatalogFiles lists = new CatalogFiles(storage);
     for (int timeline : lists.timelines()) {
-      var unused = lists.read(timeline);
-      var unusedTime = MomentFile.ofList(storage, timeline).read();
+      var _ = lists.read(timeline);
+      var _ = MomentFile.ofList(storage, timeline).read();
     }
     OfNamespace first = check(lists.first());
     if (first.result().bases() == 0 && ArchiveView.of(lists.first()).lastArchived() == 0) {
@@ -100,7 +100,7 @@ public final class ArchiveCheck {
     long changes = 0;
     for (ArchiveView.Part part : view.parts()) {
       // The archive needs the record to continue.
-      var unused = new TimelineHistory(storage).find(part.number());
+      var _ = new TimelineHistory(storage).find(part.number());
       changes += check(part);
       bases += part.bases().size();
     }

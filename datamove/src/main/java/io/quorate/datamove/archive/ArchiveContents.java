@@ -48,6 +48,8 @@ public final class ArchiveContents {
   }
 
   /**
+   * Returns what the archive holds at a point.
+   *
    * @throws BackupException if the archive cannot tell the revision or the namespaces of the point
    */
   public static CopyContents at(FileStorage storage, ArchivePoint point) {
@@ -118,7 +120,7 @@ public final class ArchiveContents {
     for (Archived one : candidates) {
       try {
         if (!isCovered(one, selected.values())) {
-          var unused = revisionOf(one);
+          var _ = revisionOf(one);
           selected.put(one.name(), one);
         }
       } catch (BackupException e) {
@@ -199,7 +201,7 @@ public final class ArchiveContents {
       long last = ArchiveSource.lastRevision(folder, view);
       if (end.isEmpty()) {
         // Reports what has kept it from having an end.
-        var unused = ArchiveSource.lastMillis(folder, view.newest());
+        var _ = ArchiveSource.lastMillis(folder, view.newest());
       } else if (isBehind(end.get())) {
         throw new BackupException(
             "the archive of " + one.name() + " ends long before the others, at "
@@ -220,7 +222,7 @@ public final class ArchiveContents {
     long to = tenant && latest > revision
         ? ArchiveSource.search(folder, view, point.time().orElseThrow()).revision()
         : revision;
-    var unused = ArchiveSource.partFor(folder, view, to);
+    var _ = ArchiveSource.partFor(folder, view, to);
     return to;
   }
 

@@ -15,6 +15,10 @@ sealed interface ArchiveRole {
    */
   record First(LongSupplier others) implements ArchiveRole {}
 
-  /** @param onRestorable receives the revision up to which it can be restored */
+  /**
+   * The archive of a further namespace.
+   *
+   * @param onRestorable receives the revision up to which it can be restored
+   */
   record Tenant(LongConsumer onRestorable) implements ArchiveRole {}
 }

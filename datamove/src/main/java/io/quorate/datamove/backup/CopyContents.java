@@ -49,7 +49,11 @@ public record CopyContents(
 
   /** Opens the keys of one namespace. */
   public interface Opener {
-    /** @param resumed the revision with which an earlier run has begun the namespace; 0: none */
+    /**
+     * Opens a namespace by its name.
+     *
+     * @param resumed the revision with which an earlier run has begun the namespace; 0: none
+     */
     BackupSource open(String name, long resumed);
   }
 

@@ -116,7 +116,7 @@ public final class FeedRunner {
         ChangeSinkLoop loop = new ChangeSinkLoop(
             client, part(i), ReportingSink.of(sinks.get(i), listener), options, this::onRetry);
         loops.add(loop);
-        var unused = running.submit(() -> {
+        var _ = running.submit(() -> {
           loop.run();
           return true;
         });

@@ -10,7 +10,6 @@ import io.quorate.model.RequestLimits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -105,13 +104,11 @@ interface TargetCluster {
   default Stream<KeyValue> keys(KeyRange range) {
     RangeOptions page = RangeOptions.DEFAULT.withLimit(1_000).withKeysOnly();
     return Stream.iterate(
-            range(range, page),
-            Objects::nonNull,
-            last -> last.more()
-                ? range(
-                    KeyRange.of(last.kvs().get(last.kvs().size() - 1).key().next(), range.end()),
-                    page)
-                : null)
-        .flatMap(result -> result.kvs().stream());
+            Optional.of(range(range, page)),
+            Optional::isPresent,
+            last -> last.filter(RangeResult::more)
+                .map(result ->
+                    range(KeyRange.of(result.kvs().getLast().key().next(), range.end()), page)))
+        .flatMap(result -> result.orElseThrow().kvs().stream());
   }
 }

@@ -174,7 +174,7 @@ public final class KafkaTarget implements ChangeTarget {
       }
       producer.beginTransaction();
       // The commit fails if the record was not sent.
-      var unused = producer.send(KafkaCheckpoints.record(topic, key, fresh.encode()));
+      var _ = producer.send(KafkaCheckpoints.record(topic, key, fresh.encode()));
       producer.commitTransaction();
       return fresh;
     } catch (KafkaException e) {

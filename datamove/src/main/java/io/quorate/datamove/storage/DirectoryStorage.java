@@ -48,7 +48,7 @@ public final class DirectoryStorage implements AppendableStorage {
     } catch (IOException e) {
       throw failed("read", directory, e);
     }
-    return entries;
+    return List.copyOf(entries);
   }
 
   private static String name(Path file) {
@@ -282,7 +282,7 @@ public final class DirectoryStorage implements AppendableStorage {
       ByteBuffer left = ByteBuffer.wrap(bytes);
       try {
         while (left.hasRemaining()) {
-          int unused = channel.write(left);
+          var _ = channel.write(left);
         }
       } catch (IOException e) {
         throw failed("write", file, e);

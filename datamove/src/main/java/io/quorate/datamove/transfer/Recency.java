@@ -14,7 +14,11 @@ import java.time.temporal.ChronoUnit;
 public final class Recency {
   private Recency() {}
 
-  /** @param millis time of its data by the clock of the host that wrote it; 0 if it is unknown */
+  /**
+   * Says how old a copy is.
+   *
+   * @param millis time of its data by the clock of the host that wrote it; 0 if it is unknown
+   */
   public static String text(long millis, Instant now) {
     if (millis <= 0) {
       return "the copy does not record its time";

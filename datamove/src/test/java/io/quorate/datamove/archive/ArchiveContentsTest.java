@@ -151,7 +151,7 @@ class ArchiveContentsTest {
           .as("the time of %s is refused", state)
           .isFalse();
       long revision = state.moment().revision();
-      var unused = restoresExactly(
+      var _ = restoresExactly(
           revision(revision),
           states.stream().filter(other -> other.moment().revision() == revision).toList());
     }
@@ -180,7 +180,7 @@ class ArchiveContentsTest {
                 .setId(second)
                 .setCreatedRevision(revision)
                 .build());
-      } else if (draw == 2 && second - born.get(name) > 12) {
+      } else if (draw == 2 && second - born.getOrDefault(name, second) > 12) {
         tenants.remove(name);
       } else if (draw > 3) {
         revision++;

@@ -10,19 +10,19 @@ class WorstLagTest {
   private final WorstLag lag = new WorstLag();
 
   private String report(String... namespaces) {
-    StringBuilder said = new StringBuilder();
+    StringBuilder reports = new StringBuilder();
     lag.report(List.of(namespaces), new ProgressListener() {
       @Override
       public void onFollowing(long revision, long behind) {
-        said.append(revision).append('+').append(behind);
+        reports.append(revision).append('+').append(behind);
       }
 
       @Override
       public void onLagUnknown(String reason) {
-        said.append(reason);
+        reports.append(reason);
       }
     });
-    return said.toString();
+    return reports.toString();
   }
 
   @Test

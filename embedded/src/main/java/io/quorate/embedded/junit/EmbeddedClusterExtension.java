@@ -57,7 +57,7 @@ public final class EmbeddedClusterExtension
         return outer
             .getStore(NAMESPACE)
             .getOrComputeIfAbsent(
-                test, unused -> SharedCluster.acquire(test, wanted.get()), SharedCluster.class);
+                test, _ -> SharedCluster.acquire(test, wanted.get()), SharedCluster.class);
       }
     }
     throw new ExtensionConfigurationException(

@@ -280,21 +280,20 @@ class TxnBothWaysSimulation {
 
     /** Returns the result without names of keys and revisions, which always differ. */
     private static String message(Object response, Side side) {
-      if (response instanceof TxnResult result) {
-        return result.succeeded() + message(result.results(), side);
-      } else if (response instanceof RangeResult range) {
-        return "range " + message(range.kvs(), side) + " more " + range.more() + " count "
-            + range.count();
-      } else if (response instanceof PutResult put) {
-        return "put " + put.previous().map(kv -> message(kv, side));
-      } else if (response instanceof DeleteResult removed) {
-        return "deleted " + removed.deleted() + message(removed.previous(), side);
-      } else if (response instanceof KeyValue kv) {
-        return side.keys.indexOf(kv.key()) + "=" + kv.value().toUtf8() + " created by "
-            + side.number(kv.createRevision()) + " changed by " + side.number(kv.modRevision())
-            + " version " + kv.version() + " lease " + kv.lease();
-      }
-      return String.valueOf(response);
+      return switch (response) {
+        case TxnResult result -> result.succeeded() + message(result.results(), side);
+        case RangeResult range ->
+          "range " + message(range.kvs(), side) + " more " + range.more() + " count "
+              + range.count();
+        case PutResult put -> "put " + put.previous().map(kv -> message(kv, side));
+        case DeleteResult removed ->
+          "deleted " + removed.deleted() + message(removed.previous(), side);
+        case KeyValue kv ->
+          side.keys.indexOf(kv.key()) + "=" + kv.value().toUtf8() + " created by "
+              + side.number(kv.createRevision()) + " changed by " + side.number(kv.modRevision())
+              + " version " + kv.version() + " lease " + kv.lease();
+        default -> String.valueOf(response);
+      };
     }
 
     private static String message(Collection<?> responses, Side side) {

@@ -47,16 +47,13 @@ final class EtcdRules {
   }
 
   Optional<AuthError> refusal(Message request) {
-    if (request instanceof RangeRequest range) {
-      return read(range.getKey(), range.getRangeEnd());
-    } else if (request instanceof PutRequest put) {
-      return put(put);
-    } else if (request instanceof DeleteRangeRequest delete) {
-      return delete(delete);
-    } else if (request instanceof TxnRequest txn) {
-      return txn(txn);
-    }
-    return ofLines(request).orElseGet(() -> ofOthers(request));
+    return switch (request) {
+      case RangeRequest range -> read(range.getKey(), range.getRangeEnd());
+      case PutRequest put -> put(put);
+      case DeleteRangeRequest delete -> delete(delete);
+      case TxnRequest txn -> txn(txn);
+      default -> ofLines(request).orElseGet(() -> ofOthers(request));
+    };
   }
 
   private Optional<AuthError> ofOthers(Message request) {
@@ -84,22 +81,17 @@ final class EtcdRules {
    * for other requests.
    */
   private Optional<Optional<AuthError>> ofLines(Message request) {
-    if (request instanceof LockRequest lock) {
-      return Optional.of(line(lock.getName(), lock.getLease()));
-    } else if (request instanceof UnlockRequest unlock) {
-      return Optional.of(write(unlock.getKey(), ByteString.EMPTY, false));
-    } else if (request instanceof CampaignRequest campaign) {
-      return Optional.of(line(campaign.getName(), campaign.getLease()));
-    } else if (request instanceof LeaderRequest leader) {
-      return Optional.of(access.read(prefix(leader.getName())));
-    } else if (request instanceof ProclaimRequest proclaim) {
-      return Optional.of(
-          access.write(KeyRange.single(Bytes.of(proclaim.getLeader().getKey())), true));
-    } else if (request instanceof ResignRequest resign) {
-      return Optional.of(
-          access.write(KeyRange.single(Bytes.of(resign.getLeader().getKey())), true));
-    }
-    return Optional.empty();
+    return switch (request) {
+      case LockRequest lock -> Optional.of(line(lock.getName(), lock.getLease()));
+      case UnlockRequest unlock -> Optional.of(write(unlock.getKey(), ByteString.EMPTY, false));
+      case CampaignRequest campaign -> Optional.of(line(campaign.getName(), campaign.getLease()));
+      case LeaderRequest leader -> Optional.of(access.read(prefix(leader.getName())));
+      case ProclaimRequest proclaim ->
+        Optional.of(access.write(KeyRange.single(Bytes.of(proclaim.getLeader().getKey())), true));
+      case ResignRequest resign ->
+        Optional.of(access.write(KeyRange.single(Bytes.of(resign.getLeader().getKey())), true));
+      default -> Optional.empty();
+    };
   }
 
   private static KeyRange prefix(ByteString name) {
@@ -159,22 +151,17 @@ final class EtcdRules {
   }
 
   private static Stream<Long> leases(Message request) {
-    if (request instanceof PutRequest put) {
-      return Stream.of(put.getLease());
-    } else if (request instanceof TxnRequest txn) {
-      return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-          .flatMap(op -> leases(op.hasRequestTxn() ? op.getRequestTxn() : op.getRequestPut()));
-    } else if (request instanceof LeaseKeepAliveRequest keepAlive) {
-      return Stream.of(keepAlive.getID());
-    } else if (request instanceof LeaseRevokeRequest revoke) {
-      return Stream.of(revoke.getID());
-    } else if (request instanceof LockRequest lock) {
-      return Stream.of(lock.getLease());
-    } else if (request instanceof CampaignRequest campaign) {
-      return Stream.of(campaign.getLease());
-    } else if (request instanceof ProclaimRequest proclaim) {
-      return Stream.of(proclaim.getLeader().getLease());
-    }
-    return Stream.empty();
+    return switch (request) {
+      case PutRequest put -> Stream.of(put.getLease());
+      case TxnRequest txn ->
+        Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+            .flatMap(op -> leases(op.hasRequestTxn() ? op.getRequestTxn() : op.getRequestPut()));
+      case LeaseKeepAliveRequest keepAlive -> Stream.of(keepAlive.getID());
+      case LeaseRevokeRequest revoke -> Stream.of(revoke.getID());
+      case LockRequest lock -> Stream.of(lock.getLease());
+      case CampaignRequest campaign -> Stream.of(campaign.getLease());
+      case ProclaimRequest proclaim -> Stream.of(proclaim.getLeader().getLease());
+      default -> Stream.empty();
+    };
   }
 }

@@ -111,7 +111,7 @@ final class CallBacklog extends Http2FrameListenerDecorator {
         && AsciiString.regionMatches(headers.path(), false, 0, KEY_VALUE, 0, KEY_VALUE.length())) {
       Call call = new Call(grpc.connection().stream(id), headers);
       call.stream.setProperty(key, call);
-      if (window.hasRoom()) {
+      if (window.isOpen()) {
         start(ctx, call);
       } else {
         held.add(call);
@@ -160,8 +160,7 @@ final class CallBacklog extends Http2FrameListenerDecorator {
     listener.onHeadersRead(
         ctx, id, call.headers, 0, Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT, false, 0, false);
     if ((call.body.length > 0 || call.complete) && grpc.connection().stream(id) != null) {
-      var unused =
-          listener.onDataRead(ctx, id, Unpooled.wrappedBuffer(call.body), 0, call.complete);
+      var _ = listener.onDataRead(ctx, id, Unpooled.wrappedBuffer(call.body), 0, call.complete);
     }
   }
 
@@ -172,7 +171,7 @@ final class CallBacklog extends Http2FrameListenerDecorator {
     }
     window.onEnded(call.hasSucceeded(), System.nanoTime() - call.sinceNanos);
     ChannelHandlerContext ctx = context;
-    if (ctx != null && !held.isEmpty() && window.hasRoom() && !draining) {
+    if (ctx != null && !held.isEmpty() && window.isOpen() && !draining) {
       // Netty may be iterating over its streams.
       draining = true;
       ctx.executor().execute(() -> {
@@ -202,7 +201,7 @@ final class CallBacklog extends Http2FrameListenerDecorator {
       while (!held.isEmpty() && System.nanoTime() - held.getFirst().sinceNanos >= WAIT_NANOS_MAX) {
         start(ctx, held.getFirst());
       }
-      while (!held.isEmpty() && window.hasRoom()) {
+      while (!held.isEmpty() && window.isOpen()) {
         start(ctx, held.getLast());
       }
     } catch (Http2Exception e) {

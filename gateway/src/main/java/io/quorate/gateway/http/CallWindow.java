@@ -15,7 +15,7 @@ final class CallWindow {
   private double limit = Double.POSITIVE_INFINITY;
   private int running;
 
-  boolean hasRoom() {
+  boolean isOpen() {
     return running < limit;
   }
 

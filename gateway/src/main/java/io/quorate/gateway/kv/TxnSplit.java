@@ -52,26 +52,36 @@ final class TxnSplit {
   }
 
   private static TxnOp withoutLargeRead(TxnOp op) {
-    if (op instanceof TxnOp.Nested nested) {
-      return TxnOp.txn(withoutLargeReads(nested.txn()));
-    } else if (op instanceof TxnOp.Range read && returnsAny(op)) {
-      return TxnOp.range(read.range(), read.options().withCountOnly());
-    } else if (op instanceof TxnOp.Delete delete && returnsAny(op)) {
-      return TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
-    } else if (op instanceof TxnOp.Put put && returnsAny(op)) {
-      PutOptions given = put.options();
-      return new TxnOp.Put(
-          put.key(),
-          put.value(),
-          new PutOptions(
-              given.lease(),
-              /* previous= */ false,
-              given.ignoreValue(),
-              given.ignoreLease(),
-              given.timeout(),
-              given.ttlMillis()));
+    switch (op) {
+      case TxnOp.Nested nested -> {
+        return TxnOp.txn(withoutLargeReads(nested.txn()));
+      }
+      case TxnOp.Range read
+      when returnsAny(op) -> {
+        return TxnOp.range(read.range(), read.options().withCountOnly());
+      }
+      case TxnOp.Delete delete
+      when returnsAny(op) -> {
+        return TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
+      }
+      case TxnOp.Put put
+      when returnsAny(op) -> {
+        PutOptions given = put.options();
+        return new TxnOp.Put(
+            put.key(),
+            put.value(),
+            new PutOptions(
+                given.lease(),
+                /* previous= */ false,
+                given.ignoreValue(),
+                given.ignoreLease(),
+                given.timeout(),
+                given.ttlMillis()));
+      }
+      default -> {
+        return op;
+      }
     }
-    return op;
   }
 
   /** Returns whether an operation of any branch is of this kind. */

@@ -157,10 +157,9 @@ public final class WaiterQueue {
       return CompletableFuture.completedFuture(place.revision());
     }
     return awaitPredecessors(place, call)
-        .exceptionallyCompose(
-            failure -> leave(place.key(), place.created()).handle((left, unused) -> {
-              throw EtcdErrors.of(failure);
-            }))
+        .exceptionallyCompose(failure -> leave(place.key(), place.created()).handle((left, _) -> {
+          throw EtcdErrors.of(failure);
+        }))
         .thenCompose(first ->
             client.range(KeyRange.single(place.key()), RangeOptions.DEFAULT.withKeysOnly()))
         .thenApply(found -> {

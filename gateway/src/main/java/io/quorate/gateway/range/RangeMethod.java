@@ -28,7 +28,7 @@ public final class RangeMethod {
           : KVGrpc.getRangeMethod().streamResponse((RangeResponse) response);
     }
 
-    /** Called only for in-process calls, which receive an encoded response unchanged. */
+    // Called only for in-process calls, which receive an encoded response unchanged.
     @Override
     public Object parse(InputStream stream) {
       if (stream instanceof EncodedRange.Stream encoded) {

@@ -6,7 +6,6 @@ import io.quorate.client.watch.WatchEvent;
 import io.quorate.memory.MemoryPool;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,7 +18,7 @@ final class SharedEncodings {
 
   /** By their first event. Equal watches receive the same objects. */
   @GuardedBy("this")
-  private final Map<WatchEvent, Encoding> open = new IdentityHashMap<>();
+  private final IdentityHashMap<WatchEvent, Encoding> open = new IdentityHashMap<>();
 
   /** Events as the fields of one response, or of several fragments. */
   final class Encoding {

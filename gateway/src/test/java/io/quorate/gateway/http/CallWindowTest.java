@@ -11,7 +11,7 @@ class CallWindowTest {
   /** Returns how many of the calls the window has admitted. */
   private int start(int calls) {
     int started = 0;
-    for (; started < calls && window.hasRoom(); started++) {
+    for (; started < calls && window.isOpen(); started++) {
       window.onStarted();
     }
     return started;

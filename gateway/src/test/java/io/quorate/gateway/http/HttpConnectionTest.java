@@ -25,7 +25,7 @@ class HttpConnectionTest {
 
   @AfterEach
   void close() {
-    var unused = connection.finishAndReleaseAll();
+    var _ = connection.finishAndReleaseAll();
     anonymous.shutdownNow();
   }
 

@@ -38,7 +38,7 @@ class InboundStreamTest {
 
   @AfterEach
   void stop() {
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
   /** A call, with what gRPC has received of it. */
@@ -75,7 +75,7 @@ class InboundStreamTest {
     }
 
     private void onLoop(Runnable task) {
-      var unused = loop.submit(task).syncUninterruptibly();
+      var _ = loop.submit(task).syncUninterruptibly();
     }
 
     @Override

@@ -45,7 +45,7 @@ class ProtocolDetectorTest {
     send(connection, "I * HTTP/2.0");
     assertThat(connection.pipeline().get(ProtocolDetector.class)).isNull();
     assertThat(connection.runScheduledPendingTasks()).isEqualTo(NO_TIMER);
-    var unused = connection.finishAndReleaseAll();
+    var _ = connection.finishAndReleaseAll();
   }
 
   @Test

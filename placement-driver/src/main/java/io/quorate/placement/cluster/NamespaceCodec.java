@@ -32,31 +32,36 @@ final class NamespaceCodec {
   private NamespaceCodec() {}
 
   static void write(DataOutputStream out, PlacementRecord record) throws IOException {
-    if (record instanceof ChangeNamespace change) {
-      out.writeByte(CHANGE);
-      PlacementCodec.writeBytes(out, change.request().toByteArray());
-      out.writeInt(change.unusedId());
-      out.writeLong(change.revision());
-    } else if (record instanceof InNamespace inner) {
-      out.writeByte(IN_NAMESPACE);
-      out.writeInt(inner.namespace());
-      PlacementCodec.writeBytes(out, PlacementCodec.encode(inner.change()));
-    } else if (record instanceof SetSpaceAlarm alarm) {
-      out.writeByte(SPACE_ALARM);
-      out.writeInt(alarm.namespace());
-      out.writeBoolean(alarm.raised());
-      out.writeLong(alarm.backendQuota());
-    } else if (record instanceof OpenNamespace open) {
-      out.writeByte(OPEN);
-      out.writeInt(open.namespace());
-      out.writeLong(open.compacted());
-    } else if (record instanceof ChangeCopy copy) {
-      out.writeByte(COPY);
-      out.writeInt(copy.namespace());
-      PlacementCodec.writeBytes(out, copy.change().toByteArray());
-      PlacementCodec.writeBytes(out, copy.auth().toByteArray());
-    } else {
-      throw new IllegalStateException("no encoding for " + record.getClass());
+    switch (record) {
+      case ChangeNamespace change -> {
+        out.writeByte(CHANGE);
+        PlacementCodec.writeBytes(out, change.request().toByteArray());
+        out.writeInt(change.unusedId());
+        out.writeLong(change.revision());
+      }
+      case InNamespace inner -> {
+        out.writeByte(IN_NAMESPACE);
+        out.writeInt(inner.namespace());
+        PlacementCodec.writeBytes(out, PlacementCodec.encode(inner.change()));
+      }
+      case SetSpaceAlarm alarm -> {
+        out.writeByte(SPACE_ALARM);
+        out.writeInt(alarm.namespace());
+        out.writeBoolean(alarm.raised());
+        out.writeLong(alarm.backendQuota());
+      }
+      case OpenNamespace open -> {
+        out.writeByte(OPEN);
+        out.writeInt(open.namespace());
+        out.writeLong(open.compacted());
+      }
+      case ChangeCopy copy -> {
+        out.writeByte(COPY);
+        out.writeInt(copy.namespace());
+        PlacementCodec.writeBytes(out, copy.change().toByteArray());
+        PlacementCodec.writeBytes(out, copy.auth().toByteArray());
+      }
+      default -> throw new IllegalStateException("no encoding for " + record.getClass());
     }
   }
 

@@ -64,49 +64,45 @@ public final class PlacementCodec {
   private PlacementCodec() {}
 
   public static byte[] encode(PlacementRecord record) {
-    if (record instanceof InitCluster found) {
-      return seal(FOUND_CLUSTER, out -> {
-        out.writeLong(found.clusterId());
-        out.writeLong(found.featureLevel());
-      });
-    } else if (record instanceof RegisterStore register) {
-      return seal(REGISTER_STORE, out -> writeStore(out, register.store()));
-    } else if (record instanceof Bootstrap bootstrap) {
-      return seal(BOOTSTRAP, out -> {
-        out.writeLong(bootstrap.idsBefore());
-        out.writeLong(bootstrap.idsAfter());
-        writeFounding(out, bootstrap.regions());
-      });
-    } else if (record instanceof AllocateIds allocate) {
-      return seal(ALLOCATE_IDS, out -> out.writeInt(allocate.count()));
-    } else if (record instanceof ExtendRevisions extend) {
-      return seal(EXTEND_REVISIONS, out -> out.writeLong(extend.bound()));
-    } else if (record instanceof UpdateRegions update) {
-      return seal(UPDATE_REGIONS, out -> writeRegions(out, update.regions()));
-    } else if (record instanceof ChangeStoreState change) {
-      return seal(CHANGE_STORE_STATE, out -> {
-        out.writeLong(change.store().value());
-        out.writeUTF(change.from().name());
-        out.writeUTF(change.to().name());
-      });
-    } else if (record instanceof Compact compact) {
-      return seal(COMPACT, out -> {
-        out.writeLong(compact.revision());
-        out.writeLong(compact.nonce());
-      });
-    } else if (record instanceof SetGcBarrier hold) {
-      return seal(HOLD_BARRIER, out -> HistoryCodec.write(out, hold.gcBarrier()));
-    } else if (record instanceof RenewGcBarrier renew) {
-      return seal(RENEW_BARRIER, out -> out.writeUTF(renew.name()));
-    } else if (record instanceof DeleteGcBarrier drop) {
-      return seal(DROP_BARRIER, out -> {
-        out.writeUTF(drop.name());
-        out.writeLong(drop.renewals());
-      });
-    } else if (record instanceof RecordRevisionTime sample) {
-      return seal(REVISION_TIME, out -> HistoryCodec.write(out, sample.sample()));
-    }
-    return encodeAdministration(record);
+    return switch (record) {
+      case InitCluster found ->
+        seal(FOUND_CLUSTER, out -> {
+          out.writeLong(found.clusterId());
+          out.writeLong(found.featureLevel());
+        });
+      case RegisterStore register -> seal(REGISTER_STORE, out -> writeStore(out, register.store()));
+      case Bootstrap bootstrap ->
+        seal(BOOTSTRAP, out -> {
+          out.writeLong(bootstrap.idsBefore());
+          out.writeLong(bootstrap.idsAfter());
+          writeFounding(out, bootstrap.regions());
+        });
+      case AllocateIds allocate -> seal(ALLOCATE_IDS, out -> out.writeInt(allocate.count()));
+      case ExtendRevisions extend -> seal(EXTEND_REVISIONS, out -> out.writeLong(extend.bound()));
+      case UpdateRegions update -> seal(UPDATE_REGIONS, out -> writeRegions(out, update.regions()));
+      case ChangeStoreState change ->
+        seal(CHANGE_STORE_STATE, out -> {
+          out.writeLong(change.store().value());
+          out.writeUTF(change.from().name());
+          out.writeUTF(change.to().name());
+        });
+      case Compact compact ->
+        seal(COMPACT, out -> {
+          out.writeLong(compact.revision());
+          out.writeLong(compact.nonce());
+        });
+      case SetGcBarrier hold ->
+        seal(HOLD_BARRIER, out -> HistoryCodec.write(out, hold.gcBarrier()));
+      case RenewGcBarrier renew -> seal(RENEW_BARRIER, out -> out.writeUTF(renew.name()));
+      case DeleteGcBarrier drop ->
+        seal(DROP_BARRIER, out -> {
+          out.writeUTF(drop.name());
+          out.writeLong(drop.renewals());
+        });
+      case RecordRevisionTime sample ->
+        seal(REVISION_TIME, out -> HistoryCodec.write(out, sample.sample()));
+      default -> encodeAdministration(record);
+    };
   }
 
   private static byte[] encodeAdministration(PlacementRecord record) {

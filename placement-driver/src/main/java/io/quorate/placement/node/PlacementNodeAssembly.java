@@ -160,12 +160,7 @@ final class PlacementNodeAssembly {
         placementService(group, recovery, levels, health, disks, join),
         members,
         serverService(group, members, health, schedules, scheduling),
-        new RecoveryService(
-            group,
-            recovery,
-            levels,
-            config.registry().liveness().disconnectedAfter(),
-            hash(passwords)),
+        recoveryService(group, recovery, levels, passwords),
         new AdminService(group, schedules, recovery::explainElection),
         new LoadService(group, loads),
         new HistoryService(config, group, history, System::currentTimeMillis));
@@ -180,9 +175,8 @@ final class PlacementNodeAssembly {
         config, group, history, namespaces, recovery, levels, loads, identity, founding, draw);
     startLoops(new GroupEvents(group, schedules, loop, failure, recovery.epochs(), db), scheduling);
     logStart(address, group.addresses());
-    PlacementNode.Storage storage = new PlacementNode.Storage(identity, space, db, host);
-    PlacementNode node =
-        new PlacementNode(config, group, failure, open, address, storage, addresses, disks);
+    var storage = new PlacementNode.Storage(identity, space, db, host);
+    var node = new PlacementNode(config, group, failure, open, address, storage, addresses, disks);
     startHandovers(node, group, disks);
     return node;
   }
@@ -282,6 +276,15 @@ final class PlacementNodeAssembly {
           + original.get() + ", so " + config.dataDir()
           + " is a copy. To add a member, start it with a new --id and a new --data-dir");
     }
+  }
+
+  private RecoveryService recoveryService(
+      PlacementGroup group,
+      RecoveryHost recovery,
+      FeatureLevelHost levels,
+      PasswordHost passwords) {
+    return new RecoveryService(
+        group, recovery, levels, config.registry().liveness().disconnectedAfter(), hash(passwords));
   }
 
   private HistoryHost history(PlacementGroup group, PlacementMetrics metrics) {
@@ -498,7 +501,7 @@ final class PlacementNodeAssembly {
   private List<ServerInterceptor> interceptors(PlacementGroup group, ServerInterceptor founding) {
     List<ServerInterceptor> all = new ArrayList<>();
     parts.key().ifPresent(key -> all.add(Callers.proving(key, parts.certificates())));
-    if (config.tracer() != RequestTracer.NONE) {
+    if (!config.tracer().equals(RequestTracer.NONE)) {
       all.add(new TracingInterceptor(config.tracer()));
     }
     all.add(new PlacementAuthInterceptor(

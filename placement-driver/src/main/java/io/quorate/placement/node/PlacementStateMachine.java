@@ -102,6 +102,7 @@ public final class PlacementStateMachine implements StateMachine<ProposalResult>
     return now;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   private void publish(ClusterImage before, ClusterImage now) {
     image = now;
     boolean reported = before.stores() == now.stores()

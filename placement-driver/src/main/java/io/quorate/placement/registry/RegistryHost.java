@@ -166,6 +166,7 @@ public final class RegistryHost {
   }
 
   /** Processes and answers a heartbeat. The caller has checked the envelope. */
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public synchronized void beat(ReplySink<HeartbeatResponse> sink, HeartbeatRequest request) {
     if (heartbeatTracker == null) {
       sink.send(HeartbeatResponse.newBuilder().setError(notLeader.get()).build());
@@ -253,6 +254,7 @@ public final class RegistryHost {
   }
 
   /** Removes a heartbeat stream that has ended. */
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public synchronized void hangUp(ReplySink<HeartbeatResponse> sink) {
     lines.values().removeIf(line -> line.sink == sink);
   }

@@ -220,7 +220,7 @@ public final class MergeChecker implements Scheduler {
       }
       steps.add(new Step.Remove(old));
     }
-    return steps;
+    return List.copyOf(steps);
   }
 
   /**

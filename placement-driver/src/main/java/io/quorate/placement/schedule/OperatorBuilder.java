@@ -59,7 +59,7 @@ final class OperatorBuilder {
     if (!interim.equals(successor)) {
       steps.add(new Step.TransferLeader(interim, successor));
     }
-    return steps;
+    return List.copyOf(steps);
   }
 
   /**

@@ -4,11 +4,11 @@ import io.quorate.model.Peer;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +82,7 @@ public final class SchedulingDiagnostics {
 
   private static String advice(ScheduleConfig scheduleConfig, StoreView store) {
     long seconds =
-        TimeUnit.NANOSECONDS.toSeconds(scheduleConfig.nanos(Setting.MAX_STORE_DOWN_TIME));
+        Duration.ofNanos(scheduleConfig.nanos(Setting.MAX_STORE_DOWN_TIME)).toSeconds();
     return "what to do: start it again. If it is lost, run 'quorate store drain " + store.id()
         + "'. PD "
         + (store.isGivenUp()

@@ -157,16 +157,13 @@ final class SchedulingPlan {
   }
 
   private static Stream<StoreId> changedStores(Operator operator, Step step) {
-    if (step instanceof Step.TransferLeader transfer) {
-      return Stream.of(transfer.from(), transfer.to());
-    } else if (step instanceof Step.AddLearner add) {
-      return Stream.of(add.store());
-    } else if (step instanceof Step.Remove remove) {
-      return Stream.of(remove.peer().store());
-    } else if (step instanceof Step.Merge merge) {
-      return merge.right().peers().stream().map(Peer::store);
-    }
-    return step instanceof Step.Split ? leaderStore(operator) : Stream.empty();
+    return switch (step) {
+      case Step.TransferLeader transfer -> Stream.of(transfer.from(), transfer.to());
+      case Step.AddLearner add -> Stream.of(add.store());
+      case Step.Remove remove -> Stream.of(remove.peer().store());
+      case Step.Merge merge -> merge.right().peers().stream().map(Peer::store);
+      default -> step instanceof Step.Split ? leaderStore(operator) : Stream.empty();
+    };
   }
 
   /** Returns why the region must not be changed now; null if it may be. */

@@ -62,7 +62,7 @@ class NewStoresTest {
   @Test
   void aNewStoreReceivesItsLastReplicaAlthoughTheDifferenceIsTolerated() {
     NewStores newStores = new NewStores();
-    var unused = newStores.lift(cluster.view(), DEFAULTS);
+    var _ = newStores.lift(cluster.view(), DEFAULTS);
     // The stores then have 6, 6, 7 and 5 replicas.
     place(1, 2, 3, 4);
     place(2, 2, 3, 4);

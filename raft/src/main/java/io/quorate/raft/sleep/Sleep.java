@@ -153,6 +153,7 @@ public final class Sleep {
    *
    * @param crowded whether so many are that a leader offers sleep after one idle interval
    */
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public Optional<WakeReason> check(Supplier<Status> status, boolean crowded, long now) {
     State seen = state;
     if (seen instanceof Following following) {
@@ -257,6 +258,7 @@ public final class Sleep {
   }
 
   /** Returns whether the leader's heartbeat to that store offers sleep. */
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public boolean offers(long store, Position heartbeat) {
     if (state == AWAKE) {
       return false;
@@ -295,6 +297,7 @@ public final class Sleep {
   }
 
   /** Wakes the replica for a message from that store. */
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public void onMessage(long fromStore, long now) {
     if (state != AWAKE) {
       wake(fromStore, now);

@@ -35,8 +35,7 @@ class SlowElectionIT {
         for (CounterStore store : cluster.stores()) {
           store.seed(CounterCluster.seedOf(1, List.of(1L, 2L, 3L)));
           Lock sync = SlowVoteIT.syncLock(store.database());
-          var unused =
-              disks.scheduleWithFixedDelay(() -> occupy(sync), 0, 300, TimeUnit.MICROSECONDS);
+          var _ = disks.scheduleWithFixedDelay(() -> occupy(sync), 0, 300, TimeUnit.MICROSECONDS);
         }
         cluster
             .stores()

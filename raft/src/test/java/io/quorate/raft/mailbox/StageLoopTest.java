@@ -159,7 +159,7 @@ class StageLoopTest {
       }
       seen.removeIf(event -> event.startsWith("write"));
       // A stable sort keeps the order within each group.
-      Comparator<String> byGroup = Comparator.comparing(event -> event.charAt(0));
+      Comparator<String> byGroup = Comparator.comparingInt(event -> event.charAt(0));
       seen.sort(byGroup);
       published.sort(byGroup);
       assertThat(seen).as("seed %d", seed).isEqualTo(published);

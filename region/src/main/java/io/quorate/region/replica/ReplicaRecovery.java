@@ -31,23 +31,30 @@ public final class ReplicaRecovery {
     SnapshotInstaller install = new SnapshotInstaller(store, database);
     ReplicaDeletion end = new ReplicaDeletion(store, database, raft);
     store.replicas().forEach((region, record) -> {
-      if (record.state() == ReplicaRecord.State.INSTALLING) {
-        try (WriteBatch batch = new WriteBatch()) {
-          wipe(batch, install, raft, region, record);
-          database.write(batch);
+      switch (record.state()) {
+        case INSTALLING -> {
+          try (WriteBatch batch = new WriteBatch()) {
+            wipe(batch, install, raft, region, record);
+            database.write(batch);
+          }
         }
-      } else if (record.state() == ReplicaRecord.State.REMOVED) {
-        Optional<RegionDescriptor> held = store.regions().stream()
-            .filter(descriptor -> descriptor.id().equals(region))
-            .findFirst();
-        long membership =
-            held.map(descriptor -> descriptor.epoch().membership()).orElse(0L);
-        end.destroy(
-            region, held.map(RegionDescriptor::range), new Tombstone(record.replica(), membership));
-        LOG.info("removed replica destroyed: region={} replica={}", region, record.replica());
-      } else if (record.state() == ReplicaRecord.State.MERGED) {
-        end.deleteLog(region);
-        LOG.info("raft log of merged region deleted: region={}", region);
+        case REMOVED -> {
+          Optional<RegionDescriptor> held = store.regions().stream()
+              .filter(descriptor -> descriptor.id().equals(region))
+              .findFirst();
+          long membership =
+              held.map(descriptor -> descriptor.epoch().membership()).orElse(0L);
+          end.destroy(
+              region,
+              held.map(RegionDescriptor::range),
+              new Tombstone(record.replica(), membership));
+          LOG.info("removed replica destroyed: region={} replica={}", region, record.replica());
+        }
+        case MERGED -> {
+          end.deleteLog(region);
+          LOG.info("raft log of merged region deleted: region={}", region);
+        }
+        default -> {}
       }
     });
     int indexes = store.deleteChangesOfMergedRegions();

@@ -58,7 +58,7 @@ public final class SplitKeys {
         }
       }
     }
-    return keys;
+    return List.copyOf(keys);
   }
 
   /**

@@ -56,16 +56,13 @@ public final class DeletionCost {
    * deletes nothing.
    */
   long of(Command command) {
-    if (command instanceof LeaseKeyCommand.DeleteKeys lease) {
-      region.leases().visitKeys(lease.id(), region.descriptor().range(), this::addKey);
-    } else if (command instanceof ExpireKeys expired) {
-      expired.routes().forEach(this::addKey);
-    } else if (command instanceof Prewrite prewrite) {
-      add(prewrite.what());
-    } else if (command instanceof OnePhaseCommit commit) {
-      add(commit.what());
-    } else {
-      add(command);
+    switch (command) {
+      case LeaseKeyCommand.DeleteKeys lease ->
+        region.leases().visitKeys(lease.id(), region.descriptor().range(), this::addKey);
+      case ExpireKeys expired -> expired.routes().forEach(this::addKey);
+      case Prewrite prewrite -> add(prewrite.what());
+      case OnePhaseCommit commit -> add(commit.what());
+      default -> add(command);
     }
     return bytes;
   }

@@ -134,6 +134,6 @@ public final class Claim {
           .limit(limit - found.size())
           .forEach(found::add);
     }
-    return found;
+    return List.copyOf(found);
   }
 }

@@ -185,10 +185,19 @@ public final class LockTable implements LockView {
   }
 
   /**
-   * Returns the lowest least commit revision of the relevant write locks in the range;
+   * Returns the lowest least commit revision of the write locks in the range;
    * {@code Long.MAX_VALUE} if there are none.
    */
-  public synchronized long lowestCommit(KeyRange range, Predicate<WriteLock> relevant) {
+  public long lowestCommit(KeyRange range) {
+    return lowestCommit(range, _ -> true);
+  }
+
+  /** Like {@link #lowestCommit(KeyRange)}, without the locks that can only delete keys any more. */
+  public long lowestPutCommit(KeyRange range) {
+    return lowestCommit(range, lock -> !lock.isCommittedDeletion());
+  }
+
+  private synchronized long lowestCommit(KeyRange range, Predicate<WriteLock> relevant) {
     long least = Long.MAX_VALUE;
     for (WriteLock lock : all.writes(range)) {
       least = relevant.test(lock) ? Math.min(least, lock.minCommit()) : least;

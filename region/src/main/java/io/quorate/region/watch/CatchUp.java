@@ -227,7 +227,7 @@ final class CatchUp {
         && change.revision() <= upTo
         && bytes < limits.sliceBytes()
         && checked < limits.sliceChanges()) {
-      var unused = next.get();
+      var _ = next.get();
       checked++;
       reached = change.place();
       if (spec.wants(change)) {

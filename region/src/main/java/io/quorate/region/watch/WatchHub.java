@@ -202,14 +202,13 @@ public final class WatchHub {
     // and a response cannot report 0.
     long limit = Math.max(1, store.settledLimit());
     LockTable locks = epochState.locks();
-    return locks.lowestCommit() == Long.MAX_VALUE
-        ? limit
-        : Math.min(
-            limit,
-            locks.lowestCommit(
-                    cursor.spec().range(),
-                    lock -> !cursor.spec().noDelete() || !lock.isCommittedDeletion())
-                - 1);
+    if (locks.lowestCommit() == Long.MAX_VALUE) {
+      return limit;
+    }
+    KeyRange range = cursor.spec().range();
+    long lowest =
+        cursor.spec().noDelete() ? locks.lowestPutCommit(range) : locks.lowestCommit(range);
+    return Math.min(limit, lowest - 1);
   }
 
   private synchronized long deliverableUpTo(Cursor cursor) {

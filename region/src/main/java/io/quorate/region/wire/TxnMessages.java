@@ -99,10 +99,10 @@ public final class TxnMessages {
           + " ranges, not empty and within the range of its request");
     }
     if (request.hasReservation() || !request.getTxnId().isEmpty()) {
-      TxnId unused = id(request.getTxnId());
+      var _ = id(request.getTxnId());
     }
     if (!request.getReservation().getPreviousTxnId().isEmpty()) {
-      TxnId unused = id(request.getReservation().getPreviousTxnId());
+      var _ = id(request.getReservation().getPreviousTxnId());
     }
     return new Parsed.Txns(Footprint.of(range), 0);
   }
@@ -255,14 +255,14 @@ public final class TxnMessages {
   }
 
   private static Parsed check(CheckTxnRequest request) {
-    TxnId unused = id(request.getTxnId());
+    var _ = id(request.getTxnId());
     return new Parsed.Txns(
         Footprint.of(key(Bytes.of(request.getPrimary()))),
         Math.max(positive(request.getStartRevision()), request.getPushAbove()));
   }
 
   private static Parsed heartbeat(TxnHeartbeatRequest request) {
-    TxnId unused = id(request.getTxnId());
+    var _ = id(request.getTxnId());
     return new Parsed.Txns(Footprint.of(key(Bytes.of(request.getPrimary()))), 0);
   }
 

@@ -249,6 +249,7 @@ class ReplicaLifecycleTest {
 
   /** The installation changed nothing yet. The replica is intact, and its log starts again. */
   @Test
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   void replicaWhoseInstallFailedBeforeItBeganIsStartedAgain() throws Exception {
     AtomicReference<ReplicatedLog<EntryResult>> served = new AtomicReference<>();
     AtomicInteger dropped = new AtomicInteger();

@@ -138,7 +138,7 @@ class ShortReadSimulation {
                     ? early
                     : region.group.witness(own).toWire(0));
         if (!over) {
-          var unused = clients.send(request, (int) scheduler.pick(1, region.stores()), this::read);
+          var _ = clients.send(request, (int) scheduler.pick(1, region.stores()), this::read);
         }
       });
     }

@@ -270,9 +270,11 @@ final class EtcdModel {
             item -> query.maxCreate() == 0 || item.version().createRevision() <= query.maxCreate());
     Comparator<KeyVersion> order = switch (query.target()) {
       case KEY -> Comparator.comparing(KeyVersion::key);
-      case VERSION -> Comparator.comparing((KeyVersion item) -> item.version().version());
-      case CREATE -> Comparator.comparing((KeyVersion item) -> item.version().createRevision());
-      case MOD -> Comparator.comparing((KeyVersion item) -> item.version().modRevision());
+      case VERSION ->
+        Comparator.comparingLong((KeyVersion item) -> item.version().version());
+      case CREATE ->
+        Comparator.comparingLong((KeyVersion item) -> item.version().createRevision());
+      case MOD -> Comparator.comparingLong((KeyVersion item) -> item.version().modRevision());
       case VALUE -> Comparator.comparing((KeyVersion item) -> item.version().value());
     };
     boolean down = query.order() == RangeQuery.Order.DESCEND;

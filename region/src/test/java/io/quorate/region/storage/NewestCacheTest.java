@@ -116,7 +116,7 @@ final class NewestCacheTest {
     ApplySequence sequence = new ApplySequence();
     NewestCache cache = new NewestCache(12_000);
     Callable<Long> reader = () -> {
-      SplittableRandom random = new SplittableRandom(Thread.currentThread().getId());
+      SplittableRandom random = new SplittableRandom(Thread.currentThread().threadId());
       long hits = 0;
       while (done.get(keys) == 0) {
         int at = random.nextInt(keys);

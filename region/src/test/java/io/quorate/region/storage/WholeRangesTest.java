@@ -281,7 +281,7 @@ class WholeRangesTest {
   void aFileWithoutItsEntryIsRemovedAfterACrashOrASnapshot(boolean snapshot) throws Exception {
     apply(Put.of(utf8("other"), utf8("stays")));
     try (ApplySession session = region.begin()) {
-      var unused = session.apply(region.appliedIndex() + 1, 1, entry(batch(0, KEYS)));
+      var _ = session.apply(region.appliedIndex() + 1, 1, entry(batch(0, KEYS)));
       Objects.requireNonNull(store.store().ingestion())
           .ingest(ID, session.mutations(), new VersionWrite(store.store()));
     }

@@ -142,7 +142,7 @@ class WatchHubTest {
   private long apply(Command command) {
     revision += 2;
     try (ApplySession session = store.begin(deletionBudget)) {
-      var unused = session.apply(
+      var _ = session.apply(
           store.appliedIndex() + 1,
           1,
           LogCommands.of(
@@ -167,7 +167,7 @@ class WatchHubTest {
   /** Locks a key for a transaction over several regions. The key is the primary. */
   private void prewrite(String key) {
     Bytes primary = Bytes.utf8(key);
-    long unused = apply(new Prewrite(
+    var _ = apply(new Prewrite(
         new LockHolder(TXN, revision, primary, 1000),
         new ReadWriteSet(
             List.of(new ReadWriteSet.Write(
@@ -177,7 +177,7 @@ class WatchHubTest {
   }
 
   private void commit(String key, long at) {
-    long unused = apply(new PrimaryTxnCommand.Commit(TXN, Bytes.utf8(key), at, List.of()));
+    var _ = apply(new PrimaryTxnCommand.Commit(TXN, Bytes.utf8(key), at, List.of()));
   }
 
   @Test

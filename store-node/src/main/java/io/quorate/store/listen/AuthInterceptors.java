@@ -34,7 +34,7 @@ public final class AuthInterceptors {
   public static List<ServerInterceptor> ofClients(
       Optional<ClusterKey> key, Optional<ListenerTls> tls, RequestTracer tracer) {
     List<ServerInterceptor> all = new ArrayList<>(ofClients(key, tls));
-    if (tracer != RequestTracer.NONE) {
+    if (!tracer.equals(RequestTracer.NONE)) {
       all.add(new TracingInterceptor(tracer));
     }
     return all;

@@ -39,16 +39,13 @@ final class RequestText {
 
   private static Footprint footprint(Request request) {
     Parsed parsed = Requests.parse(request, RequestLimits.HIGHEST);
-    if (parsed instanceof Parsed.Get get) {
-      return Footprint.of(get.key());
-    } else if (parsed instanceof Parsed.Range range) {
-      return Footprint.of(range.query().range());
-    } else if (parsed instanceof Parsed.Write write) {
-      return Footprint.of(write.command());
-    } else if (parsed instanceof Parsed.Leases leases) {
-      return leases.footprint();
-    }
-    return parsed instanceof Parsed.Txns txns ? txns.footprint() : Footprint.NOTHING;
+    return switch (parsed) {
+      case Parsed.Get get -> Footprint.of(get.key());
+      case Parsed.Range range -> Footprint.of(range.query().range());
+      case Parsed.Write write -> Footprint.of(write.command());
+      case Parsed.Leases leases -> leases.footprint();
+      default -> parsed instanceof Parsed.Txns txns ? txns.footprint() : Footprint.NOTHING;
+    };
   }
 
   private static String ranges(Footprint footprint) {

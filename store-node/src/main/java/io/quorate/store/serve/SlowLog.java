@@ -107,7 +107,8 @@ final class SlowLog {
   }
 
   private synchronized void keep(Request request, StageTimes times, Response response, long now) {
-    Stage longest = Collections.max(List.of(Stage.values()), Comparator.comparing(times::nanos));
+    Stage longest =
+        Collections.max(List.of(Stage.values()), Comparator.comparingLong(times::nanos));
     SlowRequest slow = SlowRequest.newBuilder()
         .setOperation(RequestText.operation(request.getBodyCase()))
         .setRegionId(request.getRegionId())

@@ -59,7 +59,7 @@ class LeadershipFailureReportTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 20, 60, 300})
-  void equalPausesInTurnMakeNoStoreSick(int every) {
+  void equalPausesOfEachStoreMakeNoStoreSick(int every) {
     for (int time = 0; time <= 30 * every; time++) {
       SickStores stores = time % every == 0 ? at(time, time / every % 3) : at(time);
       assertThat(stores.count()).as("second %d", time).isZero();

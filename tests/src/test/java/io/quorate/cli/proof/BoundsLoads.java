@@ -505,7 +505,7 @@ final class BoundsLoads {
     // Before the watches: with the leases of earlier loads they leave no memory for another one.
     long lease = client.leases().grant(3600).join().id();
     watchUntilRefused();
-    var unused = grantUntilRefused();
+    var _ = grantUntilRefused();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       List<CompletableFuture<Void>> loads = Stream.<Runnable>of(

@@ -147,7 +147,7 @@ final class ImagedServers implements AutoCloseable {
   private static void stop(Started server) {
     server.thread().interrupt();
     eventually().alias("the start ends").until(server.node()::isDone);
-    var unused = server.node().thenAccept(ServerNode::close);
+    var _ = server.node().thenAccept(ServerNode::close);
   }
 
   Ended quorate(String line) {

@@ -103,7 +103,7 @@ class RenewalIT {
     assertThat(quorate("region move-peer 1 m1 m1")).startsWith("4 ").contains(" (m1)");
 
     try (QuorateClient client = QuorateClient.connect(clientAddresses())) {
-      var unused = writer.scheduleWithFixedDelay(() -> write(client), 0, 20, TimeUnit.MILLISECONDS);
+      var _ = writer.scheduleWithFixedDelay(() -> write(client), 0, 20, TimeUnit.MILLISECONDS);
       int step = random.nextInt(Way.values().length);
       for (int round = 0; round < ROUNDS; round++) {
         List<Machine> old = new ArrayList<>(machines);

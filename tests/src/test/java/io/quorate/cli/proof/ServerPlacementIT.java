@@ -253,7 +253,7 @@ class ServerPlacementIT {
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget(address(11)).usePlaintext().build();
     try {
-      var unused = PlacementServiceGrpc.newBlockingStub(channel)
+      var _ = PlacementServiceGrpc.newBlockingStub(channel)
           .allocateIds(AllocateIdsRequest.getDefaultInstance());
       return Status.Code.OK;
     } catch (StatusRuntimeException e) {

@@ -49,7 +49,7 @@ class StateMemoryIT {
   private static MeasuredServer server;
   private static QuorateClient operator;
 
-  private interface Load {
+  interface Load {
     void run(StateLoads loads) throws Exception;
   }
 
@@ -58,7 +58,7 @@ class StateMemoryIT {
    *
    * @param exact whether the accounts must also not be much higher than the truth
    */
-  private record Row(String name, boolean inEveryBuild, boolean exact, Load load) {
+  record Row(String name, boolean inEveryBuild, boolean exact, Load load) {
     @Override
     public String toString() {
       return name;

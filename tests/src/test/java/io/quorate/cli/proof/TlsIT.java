@@ -462,7 +462,7 @@ class TlsIT {
   private void byEtcdsApi(ManagedChannel alice) throws Exception {
     PutRequest own = PutRequest.newBuilder().setKey(utf8("a/2")).build();
     PutRequest other = PutRequest.newBuilder().setKey(utf8("b")).build();
-    var unused = KVGrpc.newBlockingStub(alice).put(own);
+    var _ = KVGrpc.newBlockingStub(alice).put(own);
     assertThatThrownBy(() -> KVGrpc.newBlockingStub(alice).put(other))
         .hasMessage("PERMISSION_DENIED: " + DENIED);
     assertThatThrownBy(() -> KVGrpc.newBlockingStub(alice)

@@ -195,7 +195,7 @@ class RestoreIT {
       source.writeMany(3_000);
       last = source.deleteMany();
       // Only the compacted revision remains of the last write.
-      var unused = KVGrpc.newBlockingStub(etcd.channel())
+      var _ = KVGrpc.newBlockingStub(etcd.channel())
           .compact(
               CompactionRequest.newBuilder().setRevision(last).setPhysical(true).build());
       inEtcd = source.addUsers().addRoles().enableAuth().read();

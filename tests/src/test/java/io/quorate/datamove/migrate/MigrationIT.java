@@ -117,14 +117,14 @@ class MigrationIT {
       for (int i = from; i < from + 100; i++) {
         txn.addSuccess(put(key(i), "first " + i, i % 50 == 0 ? lease : 0));
       }
-      var unused = etcd.txn(txn.build());
+      var _ = etcd.txn(txn.build());
     }
     for (int i = 0; i < 300; i++) {
-      var unused = etcd.txn(TxnRequest.newBuilder()
+      var _ = etcd.txn(TxnRequest.newBuilder()
           .addSuccess(put(key(random.nextInt(KEYS)), "second " + i, 0))
           .build());
     }
-    var unused = etcd.deleteRange(
+    var _ = etcd.deleteRange(
         DeleteRangeRequest.newBuilder().setKey(key(100)).setRangeEnd(key(150)).build());
   }
 
@@ -206,8 +206,7 @@ class MigrationIT {
           DeleteRangeRequest.newBuilder().setKey(key(200)).setRangeEnd(key(250)).build());
       clients.awaitWrites(50);
       long compacted = clients.lastRevision();
-      var unused =
-          kv.compact(CompactionRequest.newBuilder().setRevision(compacted).build());
+      var _ = kv.compact(CompactionRequest.newBuilder().setRevision(compacted).build());
 
       MigrationLoop.Opened opened;
       try (EtcdClient second = client(etcd)) {
@@ -258,7 +257,7 @@ class MigrationIT {
           .until(() -> target.placement().history().show().join().getFloor() == filled);
       following.cancel(true);
 
-      var unused = kv.deleteRange(
+      var _ = kv.deleteRange(
           DeleteRangeRequest.newBuilder().setKey(key(200)).setRangeEnd(key(250)).build());
       long last = migrate(target, source, true, new CopyOnWriteArrayList<>())
           .get(2, TimeUnit.MINUTES)
@@ -334,7 +333,7 @@ class MigrationIT {
         EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();
         Session session = cluster.client().leases().session(TTL_SECONDS).join()) {
       QuorateClient target = cluster.client();
-      var unused = KVGrpc.newBlockingStub(etcd.channel())
+      var _ = KVGrpc.newBlockingStub(etcd.channel())
           .put(PutRequest.newBuilder().setKey(key(1)).build());
       Held lock =
           new FairLock(target, MigrationKeys.LOCK).acquire(session, TIMEOUT).orElseThrow();
@@ -385,7 +384,7 @@ class MigrationIT {
       assertThatThrownBy(loop(target, client, true)::run)
           .hasMessageContaining("restored from older data");
 
-      var unused = kv.put(PutRequest.newBuilder().setKey(key(2)).build());
+      var _ = kv.put(PutRequest.newBuilder().setKey(key(2)).build());
       assertThatThrownBy(loop(target, client, true)::run)
           .hasMessageContaining("key registry/00001 differs");
       assertThat(target.get(MigrationKeys.OPEN).join()).isEmpty();
@@ -398,7 +397,7 @@ class MigrationIT {
         EtcdClient client = client(etcd);
         EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start()) {
       QuorateClient target = cluster.client();
-      var unused = KVGrpc.newBlockingStub(etcd.channel())
+      var _ = KVGrpc.newBlockingStub(etcd.channel())
           .put(PutRequest.newBuilder().setKey(key(1)).build());
       Future<?> following = migrate(target, client, false, new CopyOnWriteArrayList<>());
       await().atMost(TIMEOUT).until(() -> InboundCopies.isReadOnly(CopyRun.stateOf(target)));
@@ -580,8 +579,7 @@ class MigrationIT {
           .leaseGrant(
               LeaseGrantRequest.newBuilder().setID(1).setTTL(TTL_SECONDS).build())
           .getID());
-      var unused =
-          source.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(ended).build());
+      var _ = source.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(ended).build());
       leases.settle(() -> leases.of(source
           .leaseGrant(
               LeaseGrantRequest.newBuilder().setID(2).setTTL(TTL_SECONDS).build())

@@ -153,7 +153,7 @@ final class Disturbances {
     run.history().log(path.toString());
     List<Long> ids = started.join().stream().map(OperatorStatus::getNumber).toList();
     ids.forEach(id -> running.put(id, path));
-    var unused = awaitOrGiveUp(() -> {
+    var _ = awaitOrGiveUp(() -> {
       countFinishedOperators();
       return !running.keySet().containsAll(ids);
     });
@@ -315,7 +315,7 @@ final class Disturbances {
   /** Tries to make the store serve the gets of its regions. */
   private void transferLeadersTo(int store) {
     StoreId to = new StoreId(store);
-    var unused = awaitOrGiveUp(() -> {
+    var _ = awaitOrGiveUp(() -> {
       List<Located> others = run.cluster().client().placement().listRegions().join().stream()
           .filter(each -> each.region().peerOn(to).isPresent())
           .filter(each -> !each.leader().equals(each.region().peerOn(to)))

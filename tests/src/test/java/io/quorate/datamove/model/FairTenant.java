@@ -92,7 +92,7 @@ final class FairTenant {
 
   /** Logs in, changes a permission, and has each user try its keys. */
   void work() {
-    var unused = cluster.login(name + "/root", TenantCluster.TIMEOUT);
+    var _ = cluster.login(name + "/root", TenantCluster.TIMEOUT);
     changeRules();
     for (String user : NAMES) {
       PREFIXES.forEach(prefix -> access(user, prefix));

@@ -75,7 +75,7 @@ final class TenantCluster implements AutoCloseable {
   static void administer(QuorateClient client, String... calls) {
     for (String call : calls) {
       try {
-        var unused = client
+        var _ = client
             .placement()
             .auth()
             .administer(TextFormat.parse(call, AdministerRequest.class))

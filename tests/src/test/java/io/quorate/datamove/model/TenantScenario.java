@@ -54,7 +54,7 @@ final class TenantScenario {
         scenario = new TenantScenario(cluster, random, events::add);
         scenario.play();
         events.add("backup of all");
-        var unused = Backup.of(cluster.operator, backup).run();
+        var _ = Backup.of(cluster.operator, backup).run();
       }
       // Operators keep the key when they replace a lost cluster.
       try (TenantCluster restored = new TenantCluster(key, directory.resolve("restored"))) {
@@ -143,7 +143,7 @@ final class TenantScenario {
   private void restore(FileStorage backup, TenantCluster restored) {
     events.accept("restore of all");
     QuorateClient operator = restored.client(restored.config());
-    var unused = Restore.of(backup, operator).run();
+    var _ = Restore.of(backup, operator).run();
     for (FairTenant tenant : fair) {
       tenant.assertEqualsModel(restored.clientOf(tenant.name + "/root"));
     }

@@ -91,11 +91,11 @@ final class UnfairNeighbour {
         + backup.users().message(/* hashes= */ true).getUsers(0).getPasswordHash());
     try (QuorateClient own = cluster.operator.namespace(name)) {
       try {
-        var unused = Restore.of(backup, own).run();
+        var _ = Restore.of(backup, own).run();
       } catch (BackupException | CompletionException refused) {
         events.accept("its restore is refused: " + refused.getMessage());
         if (InboundCopies.isClosed(CopyRun.stateOf(own))) {
-          var unused = IncompleteCopy.open(own, false, events);
+          var _ = IncompleteCopy.open(own, false, events);
         }
       }
       TenantCluster.administerAtOnce(

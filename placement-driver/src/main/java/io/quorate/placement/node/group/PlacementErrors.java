@@ -45,19 +45,14 @@ public final class PlacementErrors {
   static PlacementError failed(Throwable failure, String leaderAddress) {
     Throwable cause = Futures.cause(failure);
     if (cause instanceof LogException refused) {
-      switch (refused.kind()) {
-        case NOT_LEADER, STALE_TERM -> {
-          return notLeader(leaderAddress);
-        }
-        case BUSY -> {
-          return of(PlacementError.Code.BUSY, "PD is busy; retry");
-        }
-        case REFUSED, INDETERMINATE -> {
-          return of(
+      return switch (refused.kind()) {
+        case NOT_LEADER, STALE_TERM -> notLeader(leaderAddress);
+        case BUSY -> of(PlacementError.Code.BUSY, "PD is busy; retry");
+        case REFUSED, INDETERMINATE ->
+          of(
               PlacementError.Code.UNAVAILABLE,
               "PD could not commit the change: " + refused.getMessage());
-        }
-      }
+      };
     }
     return of(PlacementError.Code.UNAVAILABLE, "PD request failed: " + cause);
   }

@@ -227,21 +227,23 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
 
   private ChangeMemberResponse start(Step step, long id) {
     ChangeMemberResponse.Builder response = ChangeMemberResponse.newBuilder();
-    if (step instanceof Step.Refuse refuse) {
-      return refused(PlacementErrors.of(PlacementError.Code.INVALID, refuse.reason()));
-    } else if (step instanceof Step.Wait wait) {
-      response.setProgress(wait.reason());
-    } else if (step instanceof Step.Change change) {
-      change(List.of(new MembershipChange(change.kind(), new ReplicaId(id, id))));
-      response.setProgress("PD member " + id
-          + (change.kind() == MembershipChange.Kind.REMOVE
-              ? " is being removed"
-              : " copies the log"));
-    } else if (step instanceof Step.TransferLeadership) {
-      transferLeadership();
-      response.setProgress("PD member " + id + " transfers its leadership");
-    } else {
-      response.setDone(true);
+    switch (step) {
+      case Step.Refuse refuse -> {
+        return refused(PlacementErrors.of(PlacementError.Code.INVALID, refuse.reason()));
+      }
+      case Step.Wait wait -> response.setProgress(wait.reason());
+      case Step.Change change -> {
+        change(List.of(new MembershipChange(change.kind(), new ReplicaId(id, id))));
+        response.setProgress("PD member " + id
+            + (change.kind() == MembershipChange.Kind.REMOVE
+                ? " is being removed"
+                : " copies the log"));
+      }
+      case Step.TransferLeadership _ -> {
+        transferLeadership();
+        response.setProgress("PD member " + id + " transfers its leadership");
+      }
+      default -> response.setDone(true);
     }
     return response.build();
   }

@@ -84,31 +84,33 @@ final class RegistrationHost {
             .findFirst()
             .map(status -> AddressClaim.judgeMove(store, status, waited))
             .orElseGet(AddressClaim.Free::new);
-    if (claim instanceof AddressClaim.Taken taken) {
-      refuse.accept(PlacementErrors.of(PlacementError.Code.INVALID, taken.message()));
-    } else if (claim instanceof AddressClaim.Undecided undecided) {
-      refuse.accept(PlacementErrors.of(PlacementError.Code.BUSY, undecided.message()));
-    } else if (claim instanceof AddressClaim.Release release) {
-      LOG.info(
-          "a new store takes over the address of a silent store: store={} address={}",
-          release.from(),
-          release.next());
-      if (steps == 0) {
-        refuse.accept(PlacementErrors.of(
-            PlacementError.Code.BUSY,
-            "the owner of the address changed during the registration; retry"));
-        return;
-      }
-      group.propose(
-          release.next(),
-          error -> refuse.accept(retriable(error)),
-          proposalResult -> register(store, waited, refuse, done, steps - 1));
-    } else {
-      group.propose(new RegisterStore(store), refuse, proposalResult -> {
-        if (proposalResult instanceof ProposalResult.Given given) {
-          done.accept(given.value());
+    switch (claim) {
+      case AddressClaim.Taken taken ->
+        refuse.accept(PlacementErrors.of(PlacementError.Code.INVALID, taken.message()));
+      case AddressClaim.Undecided undecided ->
+        refuse.accept(PlacementErrors.of(PlacementError.Code.BUSY, undecided.message()));
+      case AddressClaim.Release release -> {
+        LOG.info(
+            "a new store takes over the address of a silent store: store={} address={}",
+            release.from(),
+            release.next());
+        if (steps == 0) {
+          refuse.accept(PlacementErrors.of(
+              PlacementError.Code.BUSY,
+              "the owner of the address changed during the registration; retry"));
+          return;
         }
-      });
+        group.propose(
+            release.next(),
+            error -> refuse.accept(retriable(error)),
+            proposalResult -> register(store, waited, refuse, done, steps - 1));
+      }
+      default ->
+        group.propose(new RegisterStore(store), refuse, proposalResult -> {
+          if (proposalResult instanceof ProposalResult.Given given) {
+            done.accept(given.value());
+          }
+        });
     }
   }
 

@@ -30,7 +30,7 @@ final class RevisionSpans {
    * processed.
    */
   void begin(List<RevisionRequest> requests) {
-    if (tracer == RequestTracer.NONE) {
+    if (tracer.equals(RequestTracer.NONE)) {
       return;
     }
     for (RevisionRequest request : requests) {

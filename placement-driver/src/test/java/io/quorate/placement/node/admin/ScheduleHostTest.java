@@ -77,7 +77,7 @@ class ScheduleHostTest {
 
     long before = schedules.view().orElseThrow().round();
     assertThat(schedules.view().orElseThrow().round()).isEqualTo(before);
-    boolean unused = schedules.round();
+    var _ = schedules.round();
     assertThat(schedules.view().orElseThrow().round()).isEqualTo(before + 1);
   }
 }

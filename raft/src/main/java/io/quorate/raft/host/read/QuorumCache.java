@@ -23,6 +23,7 @@ public final class QuorumCache {
   }
 
   /** Returns the voters of the newest configuration: two sets during a joint configuration. */
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public Quorum newest(LogManager log) {
     Known last = known;
     // Returns its argument if the newest configuration has the same index and term.

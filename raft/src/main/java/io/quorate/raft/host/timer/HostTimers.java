@@ -138,6 +138,7 @@ public final class HostTimers implements AutoCloseable {
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Identity is meant.
     private void run(List<Runnable> batch) {
       lock.lock();
       try {

@@ -42,7 +42,7 @@ class FastestVotersTest {
 
   @Test
   void allAreQueriedAgainAfterAStall() {
-    var unused = roundsWithAll(50, MILLISECOND);
+    var _ = roundsWithAll(50, MILLISECOND);
     now += 100 * MILLISECOND;
 
     assertThat(roundsWithAll(20, MILLISECOND)).isEqualTo(20);
@@ -50,7 +50,7 @@ class FastestVotersTest {
 
   @Test
   void allAreQueriedIfTheFastestAreNoMajorityAnyMore() {
-    var unused = roundsWithAll(50, MILLISECOND);
+    var _ = roundsWithAll(50, MILLISECOND);
     Quorum moved = new Quorum(List.of(List.of(ONE, THREE, new ReplicaId(4, 14))));
 
     assertThat(fastest.onRound(VOTERS, now)).contains(Set.of(ONE, TWO));

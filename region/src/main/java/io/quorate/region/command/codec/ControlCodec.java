@@ -89,22 +89,22 @@ public final class ControlCodec {
   }
 
   public static byte[] encode(MergeStep step) {
-    if (step instanceof MergeStep.Prepare prepare) {
-      return end(region(epoch(begin(MERGE_PREPARE, 256), prepare.expected()), prepare.right()));
-    } else if (step instanceof MergeStep.Freeze freeze) {
-      return end(epoch(begin(MERGE_FREEZE, 64), freeze.expected())
-          .putVarint(freeze.left().value())
-          .putVarint(freeze.generation()));
-    } else if (step instanceof MergeStep.Thaw thaw) {
-      return end(begin(MERGE_THAW, 32).putVarint(thaw.left().value()).putVarint(thaw.generation()));
-    } else if (step instanceof MergeStep.Commit commit) {
-      return end(begin(MERGE_COMMIT, 32).putVarint(commit.generation()));
-    } else if (step instanceof MergeStep.CommitDiscarding commit) {
-      return end(begin(MERGE_COMMIT_DISCARDING, 32).putVarint(commit.generation()));
-    } else if (step instanceof MergeStep.CommitRenewing commit) {
-      return end(begin(MERGE_COMMIT_RENEWING, 32).putVarint(commit.generation()));
-    }
-    return end(begin(MERGE_ABORT, 32).putVarint(((MergeStep.Abort) step).generation()));
+    return switch (step) {
+      case MergeStep.Prepare prepare ->
+        end(region(epoch(begin(MERGE_PREPARE, 256), prepare.expected()), prepare.right()));
+      case MergeStep.Freeze freeze ->
+        end(epoch(begin(MERGE_FREEZE, 64), freeze.expected())
+            .putVarint(freeze.left().value())
+            .putVarint(freeze.generation()));
+      case MergeStep.Thaw thaw ->
+        end(begin(MERGE_THAW, 32).putVarint(thaw.left().value()).putVarint(thaw.generation()));
+      case MergeStep.Commit commit -> end(begin(MERGE_COMMIT, 32).putVarint(commit.generation()));
+      case MergeStep.CommitDiscarding commit ->
+        end(begin(MERGE_COMMIT_DISCARDING, 32).putVarint(commit.generation()));
+      case MergeStep.CommitRenewing commit ->
+        end(begin(MERGE_COMMIT_RENEWING, 32).putVarint(commit.generation()));
+      case MergeStep.Abort abort -> end(begin(MERGE_ABORT, 32).putVarint(abort.generation()));
+    };
   }
 
   private static ByteWriter epoch(ByteWriter out, RegionEpoch epoch) {

@@ -2,6 +2,7 @@ package io.quorate.region.serve.call;
 
 import io.quorate.raft.WriteDelay;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ public final class StageTimes {
     Map<WriteDelay, Long> delays = new EnumMap<>(WriteDelay.class);
     delays.putAll(endedDelays);
     delays.merge(delay, now - delayedSince, Long::sum);
-    return delays;
+    return Collections.unmodifiableMap(delays);
   }
 
   /** Nanoseconds spent in the stage; 0 if the request did not pass it. */

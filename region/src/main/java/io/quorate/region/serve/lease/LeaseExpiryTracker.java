@@ -242,6 +242,11 @@ public final class LeaseExpiryTracker {
     }
   }
 
+  /** Handles a keep-alive that has not waited in front of the region. */
+  public Renewal renew(long id, long now) {
+    return renew(id, now, now);
+  }
+
   /**
    * Handles a keep-alive. The leadership must have been confirmed after the keep-alive arrived.
    *

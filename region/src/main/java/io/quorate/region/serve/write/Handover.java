@@ -89,6 +89,7 @@ public final class Handover {
         || (context.now() - since > pauseNanos / 2 && writes.waitsForOracleOnly());
   }
 
+  @SuppressWarnings("ReferenceEquality") // Identity is meant.
   private void end(CompletableFuture<Void> done) {
     if (transferred == done) {
       to = null;

@@ -115,8 +115,8 @@ class LockConflictsTest {
     lock(A, 30, PUT);
     lock(B, 20, PUT);
     lock(C, 10, PUT);
-    assertThat(locks.lowestCommit(BEFORE_C, lock -> true)).isEqualTo(20);
-    assertThat(locks.lowestCommit(KeyRange.ALL, lock -> true)).isEqualTo(10);
+    assertThat(locks.lowestCommit(BEFORE_C)).isEqualTo(20);
+    assertThat(locks.lowestCommit(KeyRange.ALL)).isEqualTo(10);
   }
 
   @Test

@@ -101,30 +101,34 @@ class LeaseExpiryTrackerProperties {
       long sent = now;
       now += random.nextInt(300) * MILLI;
       LeaseRecord lease = log.get(id);
-      LeaseExpiryTracker.Renewal renewal = tracker.renew(id, now, now);
-      if (renewal == LeaseExpiryTracker.Renewal.RENEWED) {
-        if (lease == null) {
-          throw new AssertionError("a lease that is gone is kept alive: " + id);
+      LeaseExpiryTracker.Renewal renewal = tracker.renew(id, now);
+      switch (renewal) {
+        case LeaseExpiryTracker.Renewal.RENEWED -> {
+          if (lease == null) {
+            throw new AssertionError("a lease that is gone is kept alive: " + id);
+          }
+          countedOn.merge(id, sent + lease.ttl() * SECOND, Math::max);
+          endsBy.merge(id, now + lease.ttl() * SECOND, Math::max);
         }
-        countedOn.merge(id, sent + lease.ttl() * SECOND, Math::max);
-        endsBy.merge(id, now + lease.ttl() * SECOND, Math::max);
-      } else if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE) {
-        if (lease == null) {
-          throw new AssertionError("a lease that is gone has a note: " + id);
+        case LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE -> {
+          if (lease == null) {
+            throw new AssertionError("a lease that is gone has a note: " + id);
+          }
+          LeaseExpiryTracker current = tracker;
+          long grant = lease.grantRevision();
+          pending.add(new Proposal(
+              id,
+              grant,
+              () -> {
+                record(id, grant, 0);
+                // A keep-alive ends a hold, even if its client never receives a response.
+                atMost(id, grant, now + lease.ttl() * SECOND);
+              },
+              (done, refused) -> current.noteTakenBack(id, grant, done)));
         }
-        LeaseExpiryTracker current = tracker;
-        long grant = lease.grantRevision();
-        pending.add(new Proposal(
-            id,
-            grant,
-            () -> {
-              record(id, grant, 0);
-              // A keep-alive ends a hold, even if its client never receives a response.
-              atMost(id, grant, now + lease.ttl() * SECOND);
-            },
-            (done, refused) -> current.noteTakenBack(id, grant, done)));
-      } else if (renewal == LeaseExpiryTracker.Renewal.GONE) {
-        assertThat(lease).as("lease %s at %s", id, now).isNull();
+        case LeaseExpiryTracker.Renewal.GONE ->
+          assertThat(lease).as("lease %s at %s", id, now).isNull();
+        default -> {}
       }
     }
 

@@ -23,8 +23,7 @@ class LeaseExpiryTrackerTest {
     tracker.learn(LEASE.ended(), 4 * SECOND);
     assertThat(tracker.secondsLeft(LEASE.id(), 4 * SECOND)).isZero();
     assertThat(tracker.secondsLeft(LEASE.id(), 60 * SECOND)).isZero();
-    assertThat(tracker.renew(LEASE.id(), 4 * SECOND, 4 * SECOND))
-        .isEqualTo(LeaseExpiryTracker.Renewal.GONE);
+    assertThat(tracker.renew(LEASE.id(), 4 * SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.GONE);
 
     tracker.forget(LEASE.id());
     assertThat(tracker.secondsLeft(LEASE.id(), 60 * SECOND)).isEqualTo(-1);
@@ -56,7 +55,7 @@ class LeaseExpiryTrackerTest {
     assertThat(tracker.step(70 * SECOND, 100).expired()).hasSize(1);
 
     tracker.onOutage(71 * SECOND);
-    assertThat(tracker.renew(LEASE.id(), 71 * SECOND, 71 * SECOND))
+    assertThat(tracker.renew(LEASE.id(), 71 * SECOND))
         .as("it stays expired")
         .isEqualTo(LeaseExpiryTracker.Renewal.LATER);
   }
@@ -74,12 +73,11 @@ class LeaseExpiryTrackerTest {
     next.inherit(LEASE.withRemaining(3600), 1800 * SECOND);
     assertThat(next.step(5000 * SECOND, 100).expired()).isEmpty();
 
-    assertThat(next.renew(LEASE.id(), 5000 * SECOND, 5000 * SECOND))
+    assertThat(next.renew(LEASE.id(), 5000 * SECOND))
         .isEqualTo(LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE);
     next.learn(LEASE.withRemaining(0), 5000 * SECOND);
     next.noteTakenBack(LEASE.id(), LEASE.grantRevision(), true);
-    assertThat(next.renew(LEASE.id(), 5000 * SECOND, 5000 * SECOND))
-        .isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
+    assertThat(next.renew(LEASE.id(), 5000 * SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
     assertThat(next.step(5009 * SECOND, 100).expired()).isEmpty();
     assertThat(next.step(5010 * SECOND, 100).expired()).hasSize(1);
   }
@@ -125,8 +123,7 @@ class LeaseExpiryTrackerTest {
   void aLateHandoverShortensNeitherARenewedLeaseNorAnotherGrant() {
     tracker.inherit(LEASE, 0);
     tracker.shorten(new Remaining(LEASE.id(), LEASE.grantRevision() - 1, 0), 0);
-    assertThat(tracker.renew(LEASE.id(), SECOND, SECOND))
-        .isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
+    assertThat(tracker.renew(LEASE.id(), SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
     tracker.shorten(new Remaining(LEASE.id(), LEASE.grantRevision(), 0), SECOND);
     assertThat(tracker.secondsLeft(LEASE.id(), SECOND)).isEqualTo(10);
   }
