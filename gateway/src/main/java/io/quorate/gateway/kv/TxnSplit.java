@@ -52,22 +52,16 @@ final class TxnSplit {
   }
 
   private static TxnOp withoutLargeRead(TxnOp op) {
-    switch (op) {
-      case TxnOp.Nested nested -> {
-        return TxnOp.txn(withoutLargeReads(nested.txn()));
-      }
+    return switch (op) {
+      case TxnOp.Nested nested -> TxnOp.txn(withoutLargeReads(nested.txn()));
       case TxnOp.Range read
-      when returnsAny(op) -> {
-        return TxnOp.range(read.range(), read.options().withCountOnly());
-      }
+      when returnsAny(op) -> TxnOp.range(read.range(), read.options().withCountOnly());
       case TxnOp.Delete delete
-      when returnsAny(op) -> {
-        return TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
-      }
+      when returnsAny(op) -> TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
       case TxnOp.Put put
       when returnsAny(op) -> {
         PutOptions given = put.options();
-        return new TxnOp.Put(
+        yield new TxnOp.Put(
             put.key(),
             put.value(),
             new PutOptions(
@@ -78,10 +72,8 @@ final class TxnSplit {
                 given.timeout(),
                 given.ttlMillis()));
       }
-      default -> {
-        return op;
-      }
-    }
+      default -> op;
+    };
   }
 
   /** Returns whether an operation of any branch is of this kind. */

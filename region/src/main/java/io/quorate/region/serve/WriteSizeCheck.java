@@ -98,23 +98,16 @@ final class WriteSizeCheck {
 
   /** Returns how many values the operation returns at most. */
   private static long returnedValues(Operation operation) {
-    switch (operation) {
-      case Txn txn -> {
-        return Math.max(returnedValues(txn.success()), returnedValues(txn.failure()));
-      }
+    return switch (operation) {
+      case Txn txn -> Math.max(returnedValues(txn.success()), returnedValues(txn.failure()));
       case Read read
       when !read.query().countOnly() -> {
         long limit = read.query().limit();
-        return Math.min(keys(read.query().range()), limit > 0 ? limit : ANY_NUMBER);
+        yield Math.min(keys(read.query().range()), limit > 0 ? limit : ANY_NUMBER);
       }
-      case DeleteRange delete
-      when delete.previous() -> {
-        return keys(delete.range());
-      }
-      default -> {
-        return operation instanceof Put put && put.previous() ? 1 : 0;
-      }
-    }
+      case DeleteRange delete when delete.previous() -> keys(delete.range());
+      default -> operation instanceof Put put && put.previous() ? 1 : 0;
+    };
   }
 
   private static long returnedValues(List<Operation> branch) {
