@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class StoreNames {
   private static final Pattern STORE = Pattern.compile("\\bstore (\\d{1,18})\\b");
   private static final Pattern SHORT = Pattern.compile("\\bs(\\d{1,18})\\b");
-  private static final Pattern ID = Pattern.compile("(?:store-)?(\\d{1,18})");
+  private static final Pattern ID = Pattern.compile("(?:store-)?([+-]?\\d{1,18})");
 
   private final List<StoreDescriptor> stores;
   private final Map<Long, String> names = new TreeMap<>();
@@ -76,7 +76,7 @@ public final class StoreNames {
         .collect(Collectors.joining(","));
   }
 
-  /** Returns whether the text is a number, which always means an id. */
+  /** Returns whether the text is a number. */
   public static boolean isId(String text) {
     return text.matches("[+-]?\\d{1,18}");
   }
@@ -85,7 +85,7 @@ public final class StoreNames {
    * Returns the store that an operator means. The earlier stores of a server count only if it has
    * no current one.
    *
-   * @throws IllegalArgumentException unless exactly one store has this name
+   * @throws IllegalArgumentException unless the word is the name or the id of exactly one store
    */
   public StoreId find(String name) {
     List<StoreDescriptor> named = stores.stream()
@@ -97,16 +97,26 @@ public final class StoreNames {
         .map(StoreDescriptor::getStoreId)
         .toList();
     Matcher id = ID.matcher(name);
-    if (current.size() > 1) {
+    if (id.matches()) {
+      return byId(name, Long.parseLong(id.group(1)), current);
+    } else if (current.size() > 1) {
       throw new IllegalArgumentException(
           "several servers are named '" + name + "': use one of the store ids " + current);
     } else if (!named.isEmpty()) {
       return new StoreId(
           current.isEmpty() ? named.get(named.size() - 1).getStoreId() : current.get(0));
-    } else if (id.matches()) {
-      return new StoreId(Long.parseLong(id.group(1)));
     }
     throw new IllegalArgumentException(
         "no server is named '" + name + "': use a name or an id of 'quorate store list'");
+  }
+
+  /** A store that PD does not list may still be meant, as in a recovery. */
+  private static StoreId byId(String word, long id, List<Long> named) {
+    String form = isId(word) ? "store-" : "";
+    named.stream().filter(other -> other != id).findFirst().ifPresent(other -> {
+      throw new IllegalArgumentException("'" + word + "' is both the name of store " + other
+          + " and the id of store " + id + ": write " + form + other + " or " + form + id);
+    });
+    return new StoreId(id);
   }
 }

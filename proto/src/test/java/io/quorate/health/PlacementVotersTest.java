@@ -14,6 +14,8 @@ import io.quorate.proto.StoreStatus;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server N has store N, and the first three have PD N. */
 class PlacementVotersTest {
@@ -217,5 +219,15 @@ class PlacementVotersTest {
     assertThatThrownBy(() -> names.find("m9")).hasMessageContaining("no server is named");
     assertThat(names.addTo("store 4 and store 9: 'quorate store why 4'"))
         .isEqualTo("store 4 (m1) and store 9: 'quorate store why 4'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2", "store-2"})
+  void aNameThatIsTheIdOfAnotherStoreIsRefused(String word) {
+    cluster.getStoresBuilder(0).getStoreBuilder().putLabels(ServerMembers.LABEL, word);
+    assertThatThrownBy(() -> new StoreNames(cluster.getStoresList()).find(word))
+        .hasMessageContaining("both the name of store 1 and the id of store 2");
+    assertThat(new StoreNames(cluster.getStoresList()).find(word.equals("2") ? "store-2" : "2"))
+        .isEqualTo(new StoreId(2));
   }
 }

@@ -17,9 +17,7 @@ final class StoreArguments {
   private StoreArguments() {}
 
   static StoreId find(PlacementClient placement, String store) {
-    return StoreNames.isId(store)
-        ? new StoreId(Long.parseLong(store))
-        : names(placement).find(store);
+    return names(placement).find(store);
   }
 
   static List<StoreId> findAll(PlacementClient placement, List<String> stores) {
