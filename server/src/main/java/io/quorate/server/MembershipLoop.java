@@ -48,7 +48,7 @@ final class MembershipLoop implements AutoCloseable {
     /** Starts the member of the stored identity, unless it runs. */
     void start();
 
-    /** Stops the member. Its removal is already stored. */
+    /** Stops the member, which is not in the group. */
     void stop();
   }
 
@@ -171,6 +171,9 @@ final class MembershipLoop implements AutoCloseable {
               .setOffer(PlacementOffer.newBuilder().setPlacementId(id).setInvitation(invitation)))
           .join();
     } else if (next.placement() == Placement.CANDIDATE) {
+      if (rule.role(id) == Role.WAITING && response.hasSettings()) {
+        inherit(response.getSettings());
+      }
       // The PD member of a learner cannot vote before the server is promoted.
       boolean learner = response.getMember().getRole() == ServerMember.Role.LEARNER;
       Optional<Long> predecessor = rule.predecessor(id);
@@ -181,6 +184,18 @@ final class MembershipLoop implements AutoCloseable {
       }
     }
     return next.placement();
+  }
+
+  /**
+   * Restarts a member that has not entered the group yet, so that it can never lead with other
+   * settings.
+   */
+  private void inherit(PlacementSettings settings) {
+    if (!settings.equals(directory.readSettings())) {
+      member.stop();
+      directory.write(settings);
+    }
+    member.start();
   }
 
   @Override

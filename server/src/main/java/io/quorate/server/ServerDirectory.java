@@ -148,7 +148,7 @@ public final class ServerDirectory implements AutoCloseable {
         + (now.rebuild().isEmpty() ? "" : "-" + URLEncoder.encode(now.rebuild(), UTF_8)));
   }
 
-  /** Returns the settings that the PD member has inherited from the leader that invited it. */
+  /** Returns the settings that the PD member has inherited from a leader. */
   PlacementSettings readSettings() {
     try {
       return ServerFiles.SETTINGS.read(own.path()).orElse(PlacementSettings.getDefaultInstance());

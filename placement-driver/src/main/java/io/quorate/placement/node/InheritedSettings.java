@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gives an invited PD the settings of the leader. Its server has joined as a store, and may lack
- * the options of a PD. With their defaults it would remove replicas and history when it leads. An
+ * Gives a new PD the settings of the leader. Its server has joined the cluster, and may lack the
+ * options of a PD. With their defaults it would remove replicas and history when it leads. An
  * option that the server has changed from its default takes precedence. Pure.
  *
  * @hidden

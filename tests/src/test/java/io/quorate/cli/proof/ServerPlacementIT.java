@@ -20,6 +20,7 @@ import io.quorate.concurrent.Termination;
 import io.quorate.health.HealthQuestion;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
+import io.quorate.model.ServerMembers;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.proto.AllocateIdsRequest;
@@ -183,6 +184,27 @@ class ServerPlacementIT {
         .untilAsserted(() -> assertThat(readiness(astray))
             .contains("no other server reaches this one at " + address(49)));
     assertThat(command(20, "pd resize 2")).contains("must be 1, 3, 5 or 7");
+  }
+
+  @Test
+  void anAddedPlacementDriverLeadsWithTheSettingsOfTheCluster() {
+    server("a", 10, "--replicas=1 --name=a --auto-compaction-retention=0");
+    server("b", 20, "--name=b --add-placement-driver --join http://" + address(11));
+    QuorateClient client = client(20);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> client.placement().group().list().join().stream()
+                .filter(ServerMembers::isVoter)
+                .count()
+            == 2);
+
+    complete(() -> client.placement().group().remove(1));
+    write(client);
+
+    assertThat(client.placement().stores().join().getReplication().getMaxReplicas())
+        .isOne();
+    assertThat(command(20, "safepoint show")).containsPattern("retention +off");
   }
 
   @Test

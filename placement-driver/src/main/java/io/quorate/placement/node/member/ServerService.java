@@ -80,7 +80,7 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
         .every(() -> leaving().isEmpty() ? IDLE_PERIOD : REMOVAL_PERIOD);
   }
 
-  /** Sets the settings that invited servers receive. Must precede the first request. */
+  /** Sets the settings that the PD of a new server takes. Must precede the first request. */
   public void passOn(PlacementSettings own) {
     settings = own;
   }
@@ -146,8 +146,7 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     ChangeServerResponse.Builder response = decision.response().toBuilder();
     health.restoreEpoch().ifPresent(response::setRestoreEpoch);
     PlacementPlan plan = rule.cluster().getPlacementPlan();
-    if (plan.getInvitedStore() != 0
-        && plan.getInvitedStore() == response.getMember().getStoreId()) {
+    if (group.image().featureLevel() >= Protocol.INVITED_PLACEMENT) {
       response.setSettings(settings);
     }
     return response
