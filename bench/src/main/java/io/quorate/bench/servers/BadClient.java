@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.Schedule;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.model.Bytes;
@@ -27,6 +28,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,7 +46,9 @@ enum BadClient {
   SLOW_TRANSACTION {
     @Override
     String run(List<String> servers) {
-      try (QuorateClient client = QuorateClient.connect(String.join(",", servers))) {
+      Properties connection = new Properties();
+      connection.setProperty(ConnectionOptions.PD, String.join(",", servers));
+      try (QuorateClient client = ConnectionOptions.of(connection).open()) {
         client.blocking().transact(transaction -> {
           int keys = transaction.range(KeyRange.prefix(Bytes.utf8(PREFIX))).size();
           CompletableFuture.runAsync(

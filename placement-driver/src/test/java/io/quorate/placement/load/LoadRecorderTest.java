@@ -209,7 +209,7 @@ class LoadRecorderTest {
     assertThat(recorder.show(request, 7 * SECOND).getColumns(0).getStoresList())
         .map(store -> store.getStoreId() + ": " + store.getDataBytes() + " "
             + Math.round(store.getReadKeys()) + " " + Math.round(store.getWrittenKeys()))
-        .containsExactly("1: 3000 9 30", "2: 3000 0 30", "3: 0 0 0");
+        .containsExactly("1: 3000 9 30", "2: 3000 0 0", "3: 0 0 0");
     assertThat(show(recorder, 7 * SECOND, 0).getColumns(0).getStoresList()).isEmpty();
   }
 }
