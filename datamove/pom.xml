@@ -41,7 +41,15 @@
           </execution>
         </executions>
       </plugin>
-      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- It aborted the uploads of other programs. The changelog has the upgrade step. -->
+            <excludes><exclude>io.quorate.datamove.storage.FileStorage#removeUnfinished()</exclude></excludes>
+          </parameter>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>
