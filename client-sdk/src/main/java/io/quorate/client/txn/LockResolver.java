@@ -9,6 +9,7 @@ import io.quorate.client.txn.PrimaryState.RolledBack;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +53,9 @@ public final class LockResolver {
    * Timeout of the message that leaves a queue. A queue place expires by itself after that time.
    */
   private static final long GIVE_BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The id under which a write waits. A request without an id would pass reservations. */
+  private static final Bytes PLAIN_WRITE = Bytes.fromHex("ff".repeat(16));
 
   private record Query(Bytes id, long pushAbove, boolean rollBackAbsent) {}
 
@@ -127,6 +131,21 @@ public final class LockResolver {
     return locks.isEmpty()
         ? pause(tries + 1)
         : awaitFree(waitFor(locks.get(0), 0, Bytes.EMPTY), locks, tries, deadlineNanos);
+  }
+
+  /**
+   * Like {@link #unblockWrite(List, int, long)}. A refusal for a reservation names a key instead of
+   * locks. The write is repeated after each wait for that key, which renews its place.
+   */
+  public CompletableFuture<Void> unblockWrite(Refusal refusal, int tries, long deadlineNanos) {
+    if (!refusal.hasConflict()) {
+      return unblockWrite(TxnMessages.locks(refusal), tries, deadlineNanos);
+    }
+    KeyRange key = KeyRange.single(Bytes.of(refusal.getConflict().getKey()));
+    return requests
+        .await(new Wait(key, /* writes= */ true, 0, PLAIN_WRITE, TIMEOUT_MILLIS), deadlineNanos)
+        .thenAccept(_ -> {})
+        .exceptionallyCompose(_ -> pause(tries + 1));
   }
 
   private static Wait waitFor(ForeignLock lock, long since, Bytes self) {

@@ -59,7 +59,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
 
   @Override
   public CompletableFuture<Void> unblockWrite(Refusal refusal, int tries, long deadlineNanos) {
-    return resolver.unblockWrite(TxnMessages.locks(refusal), tries, deadlineNanos);
+    return resolver.unblockWrite(refusal, tries, deadlineNanos);
   }
 
   @Override

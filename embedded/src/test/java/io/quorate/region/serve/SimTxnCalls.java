@@ -190,7 +190,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
 
   @Override
   public CompletableFuture<Void> unblockWrite(Refusal refusal, int tries, long deadlineNanos) {
-    return resolver.unblockWrite(locks(refusal), tries, never());
+    return resolver.unblockWrite(refusal, tries, never());
   }
 
   @Override

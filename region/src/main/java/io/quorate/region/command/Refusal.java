@@ -94,6 +94,17 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
         new TxnKeyError.Conflict(key, 0));
   }
 
+  /**
+   * A transaction has reserved this key of a write. The client waits for the key, and repeats the
+   * write.
+   */
+  public static Refusal reserved(Bytes key) {
+    return of(
+        RefusalCode.LOCKED,
+        "quorate: a transaction has reserved the key",
+        new TxnKeyError.Conflict(key, 0));
+  }
+
   /** The key of an append at this revision lies after the end of the region. */
   static Refusal sequenceMoved(Bytes regionEnd, long revision) {
     return of(

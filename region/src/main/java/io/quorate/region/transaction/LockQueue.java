@@ -6,10 +6,12 @@ import io.quorate.region.transaction.Claim.Kind;
 import io.quorate.region.transaction.Places.Place;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -31,6 +33,9 @@ import java.util.stream.Stream;
 public final class LockQueue<W> {
   /** Maximum number of waiting requests, and of places. */
   public static final int MAX_WAITING = 4096;
+
+  /** Stands for a request without an id. */
+  public static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
   /** Limits of the places of writes. Cleanups have twice as much, so clients cannot take it all. */
   private static final int MAX_WRITES = 1024;
@@ -97,6 +102,7 @@ public final class LockQueue<W> {
   private final Set<Bytes> changedKeys = new HashSet<>();
 
   private boolean allChanged;
+  private boolean reservationEnded;
   private long lastNumber;
   private int size;
 
@@ -208,9 +214,19 @@ public final class LockQueue<W> {
     return places.of(owner).stream().anyMatch(own -> own.claim.kind() == kind);
   }
 
-  /** Returns whether the write would change keys that a transaction has reserved. */
-  public boolean isReserved(Claim write) {
-    return write.written().stream().anyMatch(range -> isReserved(range, write.owner()));
+  /** Returns a key that the write would change, and that a transaction has reserved. */
+  public Optional<Bytes> reservedKey(Claim write) {
+    for (KeyRange range : write.written()) {
+      Place<W> reservation =
+          places.rival(range, /* writes= */ true, write.owner(), LockQueue::isReservation);
+      if (reservation != null) {
+        return reservation.claim.touched().stream()
+            .filter(range::overlaps)
+            .findFirst()
+            .map(reserved -> Collections.max(List.of(reserved.start(), range.start())));
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean isReservation(Place<?> place) {
@@ -317,6 +333,7 @@ public final class LockQueue<W> {
   }
 
   private void remove(Place<W> place) {
+    reservationEnded |= isReservation(place);
     places.remove(place);
     changed(place);
     respond(place, /* free= */ false);
@@ -361,6 +378,10 @@ public final class LockQueue<W> {
       affected.forEach(place -> expire(place, now));
       affected.forEach(place -> serve(place, locks, now));
     }
+    if (reservationEnded) {
+      reservationEnded = false;
+      atKeys.values().removeIf(waiting -> serve(waiting, locks, now));
+    }
     List<Served<W>> due = List.copyOf(served);
     size -= due.size();
     served.clear();
@@ -370,10 +391,18 @@ public final class LockQueue<W> {
   /** Returns whether no request is left. */
   private boolean serve(List<Waiter<W>> waiting, LockView locks, long now) {
     waiting.removeIf(one -> {
-      boolean free = !one.isBlocked(locks);
+      boolean free = !one.isBlocked(locks) && !isReserved(one);
       return (free || now - one.until() >= 0) && served.add(new Served<>(one.what(), free));
     });
     return waiting.isEmpty();
+  }
+
+  /** A request without an id passes reservations, since one of them may be its own. */
+  private boolean isReserved(Waiter<W> one) {
+    return one.writes()
+        && one.range().isSingle()
+        && !one.self().equals(NO_TRANSACTION)
+        && isReserved(one.range(), one.self());
   }
 
   private void expire(Place<W> place, long now) {

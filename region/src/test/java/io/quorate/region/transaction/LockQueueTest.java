@@ -6,6 +6,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.transaction.Claim.Kind;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -184,14 +185,30 @@ final class LockQueueTest {
   }
 
   @Test
+  void aWriteWaitsForTheEndOfAReservationWhichItsOwnerPasses() {
+    reserve(9, range("b", "d"), true);
+    assertThat(due(0)).containsExactly("txn 9");
+    KeyRange key = KeyRange.single(Bytes.utf8("c"));
+    Map.of("write", txn(50), "owner", txn(9), "unnamed", LockQueue.NO_TRANSACTION)
+        .forEach((name, id) ->
+            queue.add(new LockQueue.Waiter<>(key, id, true, 0, false, PLACE_TIMEOUT, name)));
+    assertThat(due(1)).containsExactlyInAnyOrder("owner", "unnamed");
+
+    queue.leave(txn(9), Kind.RESERVATION);
+
+    assertThat(queue.due(List.of(), locks, 2))
+        .containsExactly(new LockQueue.Served<>("write", true));
+  }
+
+  @Test
   void waitingWritesComeFirstAndThenTheOldestReservation() {
     reserve(9, range("b", "d"), true);
     assertThat(due(0)).containsExactly("txn 9");
     reserve(5, range("e", "g"), true);
     reserve(3, range("c", "f"), true);
     reserve(4, range("x", "y"), true);
-    assertThat(queue.isReserved(write(50, range("d", "e")))).isFalse();
-    assertThat(queue.isReserved(write(50, range("a", "c")))).isTrue();
+    assertThat(queue.reservedKey(write(50, range("d", "e")))).isEmpty();
+    assertThat(queue.reservedKey(write(50, range("a", "c")))).contains(Bytes.utf8("b"));
     queue.addRefused(
         write((int) Claim.MET_RESERVATION, range("a", "d")), PLACE_TIMEOUT, PLACE_TIMEOUT);
     assertThat(due(1)).containsExactly("txn 4");

@@ -7,6 +7,7 @@ import io.quorate.model.RangeSet;
 import io.quorate.model.Wire;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.LockWaitResponse;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.LeaseCommand;
@@ -74,12 +75,6 @@ public final class LockWaitLoop {
   private static final long REFUSED_NANOS = 5_000_000_000L;
 
   private static final int MAX_TIMEOUT_MILLIS = 1000;
-
-  /** Stands for a request outside of transactions. */
-  private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
-
-  /** Without a lock to wait for, the client repeats the write after a short pause. */
-  private static final Refusal RESERVED = Refusal.locked(List.of());
 
   private final RegionContext context;
   private final RegionStore store;
@@ -181,7 +176,7 @@ public final class LockWaitLoop {
       if (again || hasRefused) {
         asLeader(() -> expiry.keys().forEach(key -> onExpired(key, again)));
       }
-    } else if (outcome instanceof Outcome.Refused refused && refused.refusal().equals(RESERVED)) {
+    } else if (outcome instanceof Outcome.Refused refused && isReserved(refused.refusal())) {
       asLeader(() -> queue.addRefused(
           claims.of(call, met).with(WriteClaims.owner(call), Claim.MET_RESERVATION),
           context.now() + GRANT_NANOS,
@@ -193,6 +188,11 @@ public final class LockWaitLoop {
     } else if (hasRefused && takesPlace(call.command())) {
       asLeader(() -> queue.leave(WriteClaims.owner(call), WriteClaims.kind(call.command())));
     }
+  }
+
+  private static boolean isReserved(Refusal refusal) {
+    return refusal.code() == RefusalCode.LOCKED
+        && refusal.txnKeyError() instanceof TxnKeyError.Conflict;
   }
 
   /** A transaction asks for its places itself. One that only reads passes locks. */
@@ -235,15 +235,12 @@ public final class LockWaitLoop {
 
   /**
    * Returns a refusal if a transaction has reserved a key of a write outside of transactions. The
-   * write then waits in its client, where it occupies nothing that other requests need. The end of
-   * a lease does not wait.
+   * client then waits for the key as for a lock, so the write occupies nothing that other requests
+   * need. The end of a lease does not wait.
    */
   public Optional<Refusal> checkReserved(Call call) {
-    return awaited
-            && takesPlace(call.command())
-            && WriteClaims.kind(call.command()) == Kind.WRITE
-            && queue.isReserved(claims.of(call, List.of()))
-        ? Optional.of(RESERVED)
+    return awaited && takesPlace(call.command()) && WriteClaims.kind(call.command()) == Kind.WRITE
+        ? queue.reservedKey(claims.of(call, List.of())).map(Refusal::reserved)
         : Optional.empty();
   }
 
@@ -257,7 +254,7 @@ public final class LockWaitLoop {
   void awaitUnlocked(Call call, KeyRange range, long until, Served then) {
     await(new LockQueue.Waiter<>(
         range,
-        NO_TRANSACTION,
+        LockQueue.NO_TRANSACTION,
         /* writes= */ false,
         0,
         /* turn= */ false,
@@ -277,7 +274,9 @@ public final class LockWaitLoop {
   public void answer(Call call) {
     LockWaitRequest request = call.request().message().getLockWait();
     KeyRange range = Wire.range(request.getRange());
-    TxnId self = request.getTxnId().isEmpty() ? NO_TRANSACTION : TxnMessages.id(request.getTxnId());
+    TxnId self = request.getTxnId().isEmpty()
+        ? LockQueue.NO_TRANSACTION
+        : TxnMessages.id(request.getTxnId());
     long until = context.now() + Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS) * 1_000_000L;
     LockWaitRequest.Reservation reservation = request.getReservation();
     if (!reservation.getPreviousTxnId().isEmpty()) {
