@@ -2,6 +2,7 @@ package io.quorate.client.transport;
 
 import io.grpc.Status;
 import io.quorate.model.HostNames;
+import java.net.ConnectException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Locale;
@@ -72,6 +73,8 @@ final class ConnectionHints {
       if (cause instanceof IncompatibleClassChangeError || cause instanceof NoClassDefFoundError) {
         return message + " (" + cause
             + ": the application's libraries do not fit together; depend on quorate-client-sdk-shaded, or import one io.grpc:grpc-bom)";
+      } else if (cause instanceof ConnectException) {
+        return message + " (no connection: check that it is running and that its address is right)";
       }
     }
     if (status.getCode() != Status.Code.UNAVAILABLE) {
