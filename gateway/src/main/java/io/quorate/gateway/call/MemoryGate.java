@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.RequestMemory;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import java.util.List;
@@ -69,6 +70,13 @@ public final class MemoryGate implements ServerInterceptor {
     return new Counted<>(call, held, Contexts.interceptCall(context, counted, headers, next));
   }
 
+  /** No store accepts such a transaction, so it gets etcd's error instead of an advice to retry. */
+  private static boolean isRefusedAtOnce(Object request) {
+    return request instanceof TxnRequest txn
+        && Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()))
+            > RequestLimits.HIGHEST.txnOperations();
+  }
+
   private static long operations(TxnRequest txn) {
     long count = txn.getCompareCount();
     for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
@@ -104,7 +112,7 @@ public final class MemoryGate implements ServerInterceptor {
     public synchronized void onMessage(Q message) {
       long bytes = ((MessageLite) message).getSerializedSize()
           + (message instanceof TxnRequest txn ? OPERATION_BYTES * operations(txn) : 0);
-      if (held.takeRequest(bytes)) {
+      if (isRefusedAtOnce(message) || held.takeRequest(bytes)) {
         super.onMessage(message);
         return;
       }
