@@ -163,7 +163,7 @@ class WholeRangesIT {
   /** Writes into a range during its deletion, and returns whether that was still in progress. */
   private boolean writesEndFirst(String prefix) throws Exception {
     KeyRange range = KeyRange.prefix(utf8(prefix));
-    List<Bytes> keys = load(prefix, 5_000);
+    List<Bytes> keys = load(prefix, 20_000);
     List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
     WatchOptions fromNow = WatchOptions.DEFAULT.from(client.snapshot().join().revision() + 1);
     var watch = client.watch(range, fromNow, update -> events.addAll(update.events()));
@@ -171,18 +171,18 @@ class WholeRangesIT {
         QuorateClient dying = dyingBefore(CommitStep.Commit.class, Duration.ofSeconds(60))) {
       assertThat(dying.deleteRange(range, PATIENT).join().deleted()).isEqualTo(keys.size());
 
-      client.put(keys.get(4_000), Bytes.EMPTY).join();
-      client.add(keys.get(2_000), 1).join();
+      client.put(keys.get(16_000), Bytes.EMPTY).join();
+      client.add(keys.get(8_000), 1).join();
       client
           .txn()
-          .when(Compare.absent(keys.get(4_999)))
-          .then(TxnOp.put(keys.get(4_999), Bytes.EMPTY), TxnOp.put(utf8("g"), Bytes.EMPTY))
+          .when(Compare.absent(keys.get(19_999)))
+          .then(TxnOp.put(keys.get(19_999), Bytes.EMPTY), TxnOp.put(utf8("g"), Bytes.EMPTY))
           .commit()
           .join();
 
-      List<Bytes> written = List.of(keys.get(4_000), keys.get(2_000), keys.get(4_999));
+      List<Bytes> written = List.of(keys.get(16_000), keys.get(8_000), keys.get(19_999));
       boolean inProgress =
-          !client.locks(KeyRange.single(keys.get(3_000)), 1).join().isEmpty();
+          !client.locks(KeyRange.single(keys.get(12_000)), 1).join().isEmpty();
       assertThat(client.range(range).join().kvs())
           .allMatch(kv -> kv.version() == 1)
           .extracting(KeyValue::key)
