@@ -239,8 +239,9 @@ public final class KeyCounts {
    * @return whether the number is right
    */
   boolean end(Measurement measurement, Bytes end, long keys, long seen) {
+    boolean isLarge = 2 * keys >= blockKeys || seen >= blockKeys;
     // Asked without the lock: it looks at the counts of other regions.
-    return end(measurement, end, keys, 2 * seen >= blockKeys && hasCapacity.getAsBoolean());
+    return end(measurement, end, keys, isLarge && hasCapacity.getAsBoolean());
   }
 
   private synchronized boolean end(
