@@ -231,7 +231,10 @@ final class CatchUp {
       checked++;
       reached = change.place();
       if (spec.wants(change)) {
-        Version version = store.indexedVersion(change);
+        // A tombstone holds nothing that its entry in the index lacks.
+        Version version = change.delete()
+            ? Version.tombstone(change.revision(), change.place().sub())
+            : store.indexedVersion(change);
         if (version.modRevision() != change.revision()
             || version.sub() != change.place().sub()) {
           return null;
