@@ -46,7 +46,10 @@
         <configuration>
           <parameter>
             <!-- It aborted the uploads of other programs. The changelog has the upgrade step. -->
-            <excludes><exclude>io.quorate.datamove.storage.FileStorage#removeUnfinished()</exclude></excludes>
+            <excludes>
+              <exclude>io.quorate.datamove.storage.FileStorage#removeUnfinished()</exclude>
+              <exclude>io.quorate.datamove.storage.DirectoryStorage#removeUnfinished()</exclude>
+            </excludes>
           </parameter>
         </configuration>
       </plugin>
