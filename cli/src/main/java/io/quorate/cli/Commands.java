@@ -11,6 +11,7 @@ import io.quorate.cli.admin.RecoverCommand;
 import io.quorate.cli.admin.RegionCommand;
 import io.quorate.cli.admin.SafepointCommand;
 import io.quorate.cli.admin.SchedulerCommand;
+import io.quorate.cli.admin.SettingsCommand;
 import io.quorate.cli.admin.StatusCommand;
 import io.quorate.cli.admin.StoreCommand;
 import io.quorate.cli.auth.AuthCommand;
@@ -68,6 +69,7 @@ final class Commands {
       Map.entry("region", RegionCommand.class),
       Map.entry("operator", OperatorCommand.class),
       Map.entry("scheduler", SchedulerCommand.class),
+      Map.entry("settings", SettingsCommand.class),
       Map.entry("status", StatusCommand.class),
       Map.entry("get", GetCommand.class),
       Map.entry("put", PutCommand.class),

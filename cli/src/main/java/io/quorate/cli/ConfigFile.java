@@ -224,6 +224,6 @@ final class ConfigFile implements IDefaultValueProvider {
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
     Value value = argument instanceof OptionSpec option ? values.get(option.longestName()) : null;
-    return value == null ? argument.defaultValue() : value.text();
+    return value == null ? null : value.text();
   }
 }

@@ -94,7 +94,7 @@ class ServerSettingsTest {
     assertThat(config.dataDir()).isEqualTo(Path.of("/own"));
     assertThat(config.cluster().self()).isEqualTo("b_1:1");
     assertThat(config.cluster().initial().values()).containsExactly("a:1", "b_1:1", "c:1");
-    assertThat(config.tokenTtl()).hasSeconds(30);
+    assertThat(config.options()).containsEntry("auth-token-ttl", "30s");
     assertThat(config.engine().region().maxTxnOperations()).isEqualTo(500);
     assertThat(store(config).limits().requestBytes()).isEqualTo(2 << 20);
     assertThat(store(config).raft().electionTimeout()).hasMillis(500);
@@ -187,7 +187,7 @@ class ServerSettingsTest {
             TlsPolicy.builder().revokedSerials(List.of(Path.of("revoked"))).build());
     assertThat(config.clients().get(0).protocols().json()).isFalse();
     assertThat(config.dataDir()).hasFileName("010.etcd");
-    assertThat(config.backendQuota()).isEqualTo(8L << 30);
+    assertThat(config.options()).containsEntry("quota-backend-bytes", Long.toString(8L << 30));
   }
 
   @ParameterizedTest

@@ -48,4 +48,10 @@ public record DrainOutlook(ListStoresResponse cluster, long store) {
   public boolean mustStay() {
     return new PlacementVoters(cluster).mustStay(store);
   }
+
+  /** Returns whether the store is retired, and its server has no PD in the group. */
+  public boolean maySwitchOff() {
+    return new Stores(cluster).state(store) == StoreState.RETIRED
+        && !new PlacementVoters(cluster).isInGroup(store);
+  }
 }

@@ -10,11 +10,14 @@ import io.quorate.proto.ServerMember.Role;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +28,8 @@ import java.util.stream.Stream;
  */
 @Internal
 public final class PlacementVoters {
+  public static final int MAX_VOTERS = 7;
+
   /** A difference at one level of the location outweighs all differences at lower levels. */
   private static final double WIDER = 100;
 
@@ -49,6 +54,10 @@ public final class PlacementVoters {
   private final Map<Long, ServerMember> owners = new HashMap<>();
 
   private final int staying;
+  private final boolean hasSeparate;
+
+  /** The number of voters that the group is to have now. */
+  private final int target;
 
   /** @param cluster as PD's leader lists it */
   public PlacementVoters(ListStoresResponse cluster) {
@@ -62,6 +71,61 @@ public final class PlacementVoters {
         .filter(server -> server.getPlacementId() != 0)
         .forEach(server -> owners.put(server.getPlacementId(), server));
     staying = (int) voters.stream().filter(pd -> fate(pd) == Fate.STAYS).count();
+    hasSeparate = voters.stream().anyMatch(pd -> storeOf(pd) == 0 && fate(pd) == Fate.STAYS);
+    target = findTarget();
+  }
+
+  /**
+   * Returns the largest odd number that the size and the servers allow. An operator may have chosen
+   * an even size, or manage separate PDs.
+   */
+  private int findTarget() {
+    int size = plan.getSize();
+    if (hasSeparate || !cluster.hasPlacementPlan()) {
+      return size;
+    }
+    List<Long> usable =
+        new ArrayList<>(candidates().map(ServerMember::getStoreId).toList());
+    // A drain may never end, or be undone.
+    voters.stream()
+        .filter(pd -> fate(pd) == Fate.STAYS
+            || (fate(pd) == Fate.DRAINED && stores.state(storeOf(pd)) == StoreState.DRAINING))
+        .map(this::storeOf)
+        .forEach(usable::add);
+    if (plan.getSizeChosen() && size % 2 == 0 && usable.size() >= size) {
+      return size;
+    }
+    // A single voter would have the only copy of the log, so a lost one that may return is better.
+    long lost = voters.stream().filter(pd -> fate(pd) == Fate.LOST).count();
+    int allowed = Math.max(withoutZoneMajority(usable, Math.min(size, usable.size())), (int)
+        Math.min(3, usable.size() + lost));
+    return odd(Math.max(1, Math.min(size, allowed)));
+  }
+
+  /** Returns the most voters of which no zone has a majority, if there are three zones. */
+  private int withoutZoneMajority(List<Long> usable, int most) {
+    Collection<Long> zones = usable.stream()
+        .collect(Collectors.groupingBy(
+            store -> cluster.getReplication().getLocationLabelsList().stream()
+                .limit(1)
+                .map(label -> stores.labels(store).getOrDefault(label, ""))
+                .toList(),
+            Collectors.counting()))
+        .values();
+    return zones.size() < 3
+        ? most
+        : IntStream.iterate(odd(most), count -> count > 0, count -> count - 2)
+            .filter(count -> zones.stream()
+                    .mapToLong(servers -> Math.min(servers, count / 2))
+                    .sum()
+                >= count)
+            .findFirst()
+            .orElse(most);
+  }
+
+  /** Returns the number of voters that the group is to have with its present servers. */
+  public int target() {
+    return target;
   }
 
   /** Returns the plan of a group that has none yet. */
@@ -130,15 +194,10 @@ public final class PlacementVoters {
         : plan;
   }
 
-  /** Returns the number of voters that need no successor. */
-  public int staying() {
-    return staying;
-  }
-
   /** Returns the members that leave the group now, without a successor. */
   public List<Long> removals() {
     boolean hasSuccessor = hasSuccessor();
-    return cluster.getPlacementMembersList().stream()
+    List<Long> leaving = cluster.getPlacementMembersList().stream()
         .filter(ServerMembers::isInGroup)
         .filter(pd -> switch (fate(pd)) {
           case STAYS -> false;
@@ -148,31 +207,63 @@ public final class PlacementVoters {
         })
         .map(MemberStatus::getMemberId)
         .toList();
+    return leaving.isEmpty() ? surplus().map(MemberStatus::getMemberId).stream().toList() : leaving;
+  }
+
+  /** Returns the next voter to leave a group that is too large. A silent one goes first. */
+  private Optional<MemberStatus> surplus() {
+    if (!cluster.hasPlacementPlan() || hasSeparate || staying <= target) {
+      return Optional.empty();
+    }
+    return voters.stream()
+        .max(Comparator.comparing((MemberStatus pd) -> !pd.getUp())
+            .thenComparingDouble(pd -> spread(voters.stream()
+                .filter(other -> !other.equals(pd))
+                .map(this::storeOf)
+                .toList()))
+            .thenComparing(pd -> pd.getRole() != MemberStatus.Role.LEADER)
+            .thenComparingLong(this::storeOf));
   }
 
   /** Returns whether fewer voters stay than the group is meant to have. */
   private boolean isShort() {
-    return staying < plan.getSize();
+    return staying < target;
   }
 
-  /** Returns whether a server is about to vote, or could be invited. */
+  /** Returns whether a server is invited, or could be. */
   public boolean hasSuccessor() {
-    return cluster.hasPlacementPlan()
-        && (joining().findAny().isPresent() || candidates().findAny().isPresent());
+    return cluster.hasPlacementPlan() && candidates().findAny().isPresent();
   }
 
-  /** Returns whether the PD of the store's server is in the group, and is going to leave it. */
+  /**
+   * Returns whether the PD of the store's server is in the group, and leaves it without waiting for
+   * the retirement of the store.
+   */
   public boolean handsOver(long store) {
-    return placementOf(store).filter(pd -> fate(pd) != Fate.STAYS).isPresent() && !mustStay(store);
+    return placementOf(store)
+        .filter(pd -> fate(pd) == Fate.REMOVED
+            || fate(pd) == Fate.GONE
+            || (fate(pd) != Fate.STAYS
+                && (!ServerMembers.isVoter(pd) || !isShort() || hasSuccessor())))
+        .isPresent();
   }
 
-  /** Returns whether the store's server has a voter that no other server can replace. */
+  /**
+   * Returns whether the store's server has a voter that the group cannot do without, even when the
+   * store is retired.
+   */
   public boolean mustStay(long store) {
     return placementOf(store)
         .filter(ServerMembers::isVoter)
-        .filter(pd -> fate(pd) == Fate.STAYS || (isShort() && !hasSuccessor()))
+        .filter(pd ->
+            fate(pd) == Fate.STAYS || (staying < (hasSeparate ? target : 1) && !hasSuccessor()))
         .filter(pd -> fate(pd) != Fate.REMOVED && fate(pd) != Fate.GONE)
         .isPresent();
+  }
+
+  /** Returns whether the PD of the store's server is in the group. */
+  public boolean isInGroup(long store) {
+    return placementOf(store).isPresent();
   }
 
   private Optional<MemberStatus> placementOf(long store) {
@@ -189,6 +280,10 @@ public final class PlacementVoters {
    *     turn
    */
   public PlacementPlan nextPlan(long version, boolean overdue) {
+    int wanted = wantedSize();
+    if (wanted > plan.getSize()) {
+      return plan.toBuilder().setSize(wanted).build();
+    }
     long store = invitee(overdue).map(ServerMember::getStoreId).orElse(0L);
     return store == plan.getInvitedStore()
         ? plan
@@ -196,6 +291,21 @@ public final class PlacementVoters {
             .setInvitedStore(store)
             .setInvitation(store == 0 ? 0 : version)
             .build();
+  }
+
+  /** Returns the size that gives a vote to the servers that have asked for one. */
+  private int wantedSize() {
+    int all = (int)
+        Math.min(MAX_VOTERS, staying + candidates().filter(this::wantsVote).count());
+    return !cluster.hasPlacementPlan() || all == staying ? 0 : hasSeparate ? all : odd(all);
+  }
+
+  /** In etcd, every server that lists itself votes. */
+  private boolean wantsVote(ServerMember server) {
+    return server.getAddsPlacement()
+        || (!plan.getSizeChosen()
+            && (server.getEntry() == ServerMember.Entry.LISTED
+                || server.getEntry() == ServerMember.Entry.LISTED_EXISTING));
   }
 
   private Optional<ServerMember> invitee(boolean overdue) {
@@ -206,18 +316,13 @@ public final class PlacementVoters {
     List<ServerMember> useful = candidates()
         .filter(server -> isShort() || displacedBy(server.getStoreId()).isPresent())
         .toList();
-    Stream<ServerMember> running =
-        useful.stream().filter(server -> stores.isRunning(server.getStoreId()));
+    boolean onlyWilling = hasSeparate && useful.stream().anyMatch(this::wantsVote);
+    Stream<ServerMember> running = useful.stream()
+        .filter(
+            server -> stores.isRunning(server.getStoreId()) && (!onlyWilling || wantsVote(server)));
     Optional<ServerMember> current =
         useful.stream().filter(server -> server.getStoreId() == invited).findFirst();
-    // A PD that is expected prevents a new invitation. Only one that runs ends an open one.
-    long joining = joining()
-        .filter(server ->
-            current.isEmpty() || placement(server).filter(MemberStatus::getUp).isPresent())
-        .count();
-    if (joining > 0 && staying + joining >= plan.getSize()) {
-      return Optional.empty();
-    } else if (current.isPresent()) {
+    if (current.isPresent()) {
       return overdue
           ? running.min(Comparator.comparing((ServerMember next) -> next.getStoreId() <= invited)
               .thenComparingLong(ServerMember::getStoreId))
@@ -236,7 +341,7 @@ public final class PlacementVoters {
 
   /** Returns the store whose server is to vote while the group lacks a running voter; else 0. */
   long awaitedStore() {
-    return isShort() && voters.stream().filter(MemberStatus::getUp).count() < plan.getSize()
+    return isShort() && voters.stream().filter(MemberStatus::getUp).count() < target
         ? invitee(/* overdue= */ false).map(ServerMember::getStoreId).orElse(0L)
         : 0;
   }
@@ -267,11 +372,12 @@ public final class PlacementVoters {
     List<MemberStatus> silent = leaving.stream().filter(pd -> !pd.getUp()).toList();
     if (isShort()) {
       // A silent voter goes first: a further voter would raise the majority.
-      return bestOf(store, !silent.isEmpty() || voters.size() < plan.getSize() ? silent : leaving)
+      return bestOf(store, !silent.isEmpty() || voters.size() < target ? silent : leaving)
           .flatMap(Move::displaced);
     }
-    boolean healthy =
-        leaving.isEmpty() && voters.stream().allMatch(pd -> pd.getUp() && storeOf(pd) != 0);
+    boolean healthy = leaving.isEmpty()
+        && staying == target
+        && voters.stream().allMatch(pd -> pd.getUp() && storeOf(pd) != 0);
     return healthy && cluster.getReplication().getLocationLabelsCount() > 0
         ? bestOf(store, voters)
             .filter(move ->
@@ -340,16 +446,6 @@ public final class PlacementVoters {
         .filter(server -> server.getPlacementId() == 0
             || (server.getStoreId() == plan.getInvitedStore()
                 && voter(server.getPlacementId()).isEmpty()));
-  }
-
-  /** Returns the servers that add a PD by themselves, such as one after member add. */
-  private Stream<ServerMember> joining() {
-    return available()
-        .filter(
-            server -> server.getPlacementId() != 0 && server.getStoreId() != plan.getInvitedStore())
-        .filter(server -> placement(server)
-            .filter(pd -> ServerMembers.isVoter(pd) || pd.getRole() == MemberStatus.Role.REMOVED)
-            .isEmpty());
   }
 
   private Optional<MemberStatus> placement(ServerMember server) {

@@ -13,6 +13,7 @@ import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.OptionConflict;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerMember.Role;
 import io.quorate.proto.StoreState;
@@ -58,7 +59,8 @@ final class Problems {
     cluster.getPlacementMembersList().forEach(pd -> problems.addPd(pd, names));
     cluster.getMemberDisksList().forEach(problems::addPdDisk);
     ServerMembers.of(cluster).forEach(server -> problems.addServer(server, stores));
-    problems.addPlacementShortage(cluster);
+    problems.addEvenGroup(cluster);
+    cluster.getOptionConflictsList().forEach(problems::addConflict);
     cluster
         .getClosedNamespacesList()
         .forEach(info -> problems.addCopy(info, cluster.getNamespace().getInfo().getId()));
@@ -83,6 +85,17 @@ final class Problems {
 
   private void add(Severity severity, String message, String command) {
     found.add(new Problem(severity, message, command));
+  }
+
+  /** Each restart that changes an option passes through this state, so it changes no exit code. */
+  private void addConflict(OptionConflict conflict) {
+    found.add(new Problem(
+        Severity.WARNING,
+        conflict.getProcess() + " has the option --" + conflict.getName() + " '"
+            + conflict.getGiven() + "', but the cluster keeps '" + conflict.getValue()
+            + "': remove the option, or change the setting",
+        "quorate settings list",
+        /* early= */ true));
   }
 
   /** The copy into another namespace leaves the caller's own one healthy. */
@@ -260,30 +273,23 @@ final class Problems {
     }
   }
 
-  /**
-   * Three voters in etcd's member list promise to survive a failure. Two PD members cannot keep
-   * that promise.
-   */
-  private void addPlacementShortage(ListStoresResponse cluster) {
-    List<ServerMember> voters = cluster.getServersList().stream()
+  /** Only an operator chooses an even number of voters, which survives no more than one fewer. */
+  private void addEvenGroup(ListStoresResponse cluster) {
+    int size = new PlacementVoters(cluster).target();
+    long servers = cluster.getServersList().stream()
         .filter(server -> server.getRole() == Role.VOTER && server.getStoreId() != 0)
-        .toList();
-    long placement = cluster.getPlacementMembersList().stream()
-        .filter(ServerMembers::isVoter)
         .count();
-    if (placement == 2 && voters.size() > 2) {
-      voters.stream()
-          .filter(server -> server.getPlacementId() == 0)
-          .findFirst()
-          .ifPresent(server -> add(
-              Severity.WARNING,
-              "only 2 placement drivers vote, so the failure of one stops all writes"
-                  + (cluster.hasPlacementPlan()
-                      ? ""
-                      : ": restart server " + server.getName() + " with --add-placement-driver"),
-              cluster.getPlacementPlan().getSize() == 2
-                  ? "quorate pd resize 3"
-                  : "quorate pd list"));
+    if (size == 2 && servers > 2) {
+      add(
+          Severity.WARNING,
+          "only 2 placement drivers vote, so the failure of one stops all writes",
+          "quorate pd resize 3");
+    } else if (size > 0 && size % 2 == 0) {
+      found.add(new Problem(
+          Severity.NOTICE,
+          size + " placement drivers survive no more failures than " + (size - 1),
+          "quorate pd resize " + (size - 1),
+          /* early= */ true));
     }
   }
 

@@ -15,7 +15,7 @@ record Tolerance(ListStoresResponse cluster, Majorities majorities, PlacementVot
     }
     // A cluster that has lost a server is still meant to have it.
     long members = Math.max(
-        cluster.getPlacementPlan().getSize(),
+        Math.min(3, cluster.getPlacementPlan().getSize()),
         ServerMembers.of(cluster).stream()
             .filter(member -> member.getStoreId() != 0)
             .count());

@@ -25,7 +25,10 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all
    * placement drivers and stores support it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 15;
+  public static final int FEATURE_LEVEL_MAX = 16;
+
+  /** Feature level from which PD's log holds the settings of the cluster. */
+  public static final int CLUSTER_SETTINGS = 16;
 
   /** Feature level from which a data directory has a form that release 0.8 and older refuse. */
   public static final int GUARDED_DIRECTORIES = 15;

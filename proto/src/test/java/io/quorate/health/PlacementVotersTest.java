@@ -103,12 +103,17 @@ class PlacementVotersTest {
   }
 
   @Test
-  void aDrainedServerStaysUntilAnotherOneCanVoteButARemovedOneLeaves() {
+  void aDrainedServerKeepsItsVoteUntilItsStoreIsRetiredButARemovedOneLeaves() {
     set(3, StoreState.DRAINING);
-    assertThat(voters().mustStay(3)).isTrue();
     assertThat(voters().removals()).isEmpty();
+    assertThat(voters().handsOver(3)).isFalse();
     assertThat(new DrainOutlook(cluster.build(), 3).whyEndless()).contains("3 stores, and 2 would");
 
+    set(3, StoreState.RETIRED);
+    assertThat(voters().removals()).containsExactly(3L);
+    assertThat(new DrainOutlook(cluster.build(), 3).maySwitchOff()).isFalse();
+
+    set(3, StoreState.DRAINING);
     server(3).setRole(ServerMember.Role.LEAVING);
     assertThat(voters().removals()).containsExactly(3L);
 
@@ -116,6 +121,25 @@ class PlacementVotersTest {
     cluster.getStoresBuilder(join("c") - 1).setUnresponsive(true);
     assertThat(voters().removals()).isEmpty();
     assertThat(voters().handsOver(3)).isTrue();
+  }
+
+  @Test
+  void theLastServerMustStay() {
+    cluster.removePlacementMembers(2).removePlacementMembers(1).removeServers(2).removeServers(1);
+    set(1, StoreState.RETIRED);
+
+    assertThat(voters().mustStay(1)).isTrue();
+    assertThat(voters().removals()).isEmpty();
+  }
+
+  @Test
+  void twoServersKeepOneVoteUnlessAThirdIsOnlyLost() {
+    cluster.getPlacementMembersBuilder(2).setUp(false);
+    set(3, StoreState.DOWN);
+    assertThat(voters().removals()).isEmpty();
+
+    cluster.removePlacementMembers(2).removeServers(2);
+    assertThat(voters().removals()).as("not the leader").containsExactly(2L);
   }
 
   @Test
@@ -142,12 +166,19 @@ class PlacementVotersTest {
   }
 
   @Test
-  void aServerThatAddsItsOwnPlacementDriverGetsTheFreeVote() {
-    join("c");
-    cluster.removePlacementMembers(2);
-    server(3).setPlacementId(33);
-
+  void addedMembersVoteInPairsUnlessAZoneWouldHaveAMajority() {
+    server(join("c")).setEntry(ServerMember.Entry.LISTED_EXISTING);
     assertThat(invite(false)).isZero();
+    assertThat(cluster.getPlacementPlan().getSize()).isEqualTo(3);
+
+    server(join("c")).setAddsPlacement(true);
+    assertThat(invite(false) + invite(false)).isZero();
+    assertThat(cluster.getPlacementPlan().getSize()).isEqualTo(5);
+    assertThat(voters().target()).isEqualTo(3);
+
+    join("a");
+    assertThat(invite(false)).isEqualTo(6);
+    assertThat(voters().target()).isEqualTo(5);
   }
 
   @Test

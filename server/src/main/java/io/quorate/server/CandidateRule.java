@@ -1,14 +1,12 @@
 package io.quorate.server;
 
 import io.quorate.model.ServerMembers;
-import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
 import io.quorate.proto.PlacementPlan;
 import io.quorate.server.ServerIdentity.Placement;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -16,10 +14,8 @@ import java.util.stream.Collectors;
  * Decides how the PD member of an admitted server enters and leaves its group. Pure.
  *
  * @param listed by a leader that has confirmed its leadership
- * @param records of the servers
- * @param self peer address of the server
  */
-record CandidateRule(List<MemberStatus> listed, AdmissionRule records, String self) {
+record CandidateRule(List<MemberStatus> listed) {
   private static final Set<Role> IN_GROUP = Set.of(Role.LEADER, Role.VOTER, Role.LEARNER);
 
   /** Returns the voters and learners of the group. */
@@ -49,27 +45,10 @@ record CandidateRule(List<MemberStatus> listed, AdmissionRule records, String se
   ServerIdentity follow(ServerIdentity before, boolean invited, long newId) {
     long id = before.placement() == Placement.NONE ? newId : before.placementId();
     Placement next = next(before.placement(), role(id), invited);
-    if (next == Placement.JOINED
-        && before.placement() == Placement.CANDIDATE
-        && predecessor(id).isPresent()) {
-      next = Placement.CANDIDATE;
-    }
     return before
         .withMembers(members().stream()
             .collect(Collectors.toMap(MemberStatus::getMemberId, MemberStatus::getAddress)))
         .withPlacement(next, next == Placement.NONE ? 0 : id);
-  }
-
-  /**
-   * Returns the member whose directory was lost at this address. It counts for the majority until
-   * it is removed.
-   */
-  Optional<Long> predecessor(long id) {
-    return members().stream()
-        .filter(member -> member.getAddress().equals(self) && !member.getUp())
-        .map(MemberStatus::getMemberId)
-        .filter(other -> other != id && !records.hasPlacement(other))
-        .findFirst();
   }
 
   Role role(long id) {
@@ -85,9 +64,9 @@ record CandidateRule(List<MemberStatus> listed, AdmissionRule records, String se
     return switch (current) {
       case NONE -> invited ? Placement.INVITED : current;
       case INITIAL, JOINED -> IN_GROUP.contains(role) ? current : Placement.NONE;
-      case CANDIDATE, INVITED -> {
+      case INVITED -> {
         // A learner may be promoted at any moment, so it runs until it has been removed.
-        boolean wanted = current == Placement.CANDIDATE || invited || role == Role.LEARNER;
+        boolean wanted = invited || role == Role.LEARNER;
         yield votes ? Placement.JOINED : wanted && role != Role.REMOVED ? current : Placement.NONE;
       }
     };

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *     when they join it
  * @param join further addresses of an existing cluster
  * @param existing whether the cluster is declared to exist
- * @param addPlacement whether this server adds a PD member whenever it has none
+ * @param addPlacement whether this server asks for a vote in the PD group if it starts without one
  * @param rebuild name of a rebuild of PD's data; empty if there is none
  */
 public record ClusterSettings(
@@ -87,6 +87,7 @@ public record ClusterSettings(
         UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     return attributes.toBuilder()
         .setEntry(entry)
+        .setAddsPlacement(addPlacement)
         .setToken(namesToken ? digest : 0)
         .build();
   }

@@ -10,9 +10,7 @@ import io.quorate.placement.node.member.AdmissionRule;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.MemberStatus;
-import io.quorate.proto.MemberStatus.Role;
 import io.quorate.proto.PlacementOffer;
-import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerMember;
 import io.quorate.server.ServerIdentity.Placement;
 import java.time.Duration;
@@ -25,10 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the members of the PD group: stores their addresses for the next start, and adds this
- * server's new member. Starts a member when the leader invites the server, and stops one that has
- * been removed. Reports the refusal of the whole server. Has its own thread, which waits for PD and
- * the disk. Thread-safe.
+ * Follows the members of the PD group: stores their addresses for the next start. Starts a member
+ * when the leader invites the server, and stops one that has been removed. Reports the refusal of
+ * the whole server. Has its own thread, which waits for PD and the disk. Thread-safe.
  */
 final class MembershipLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipLoop.class);
@@ -48,12 +45,14 @@ final class MembershipLoop implements AutoCloseable {
     /** Starts the member of the stored identity, unless it runs. */
     void start();
 
+    /** Returns whether the member's log has the settings of the cluster. */
+    boolean hasRecordedSettings();
+
     /** Stops the member, which is not in the group. */
     void stop();
   }
 
   private final MembersClient group;
-  private final String self;
   private final ServerDirectory directory;
   private final Member member;
   private final Registration registration;
@@ -75,7 +74,6 @@ final class MembershipLoop implements AutoCloseable {
   /** @param onServerRemoval receives the reason why the server must stop */
   MembershipLoop(
       MembersClient group,
-      String self,
       ServerDirectory directory,
       Member member,
       Registration registration,
@@ -83,7 +81,6 @@ final class MembershipLoop implements AutoCloseable {
     this.registration = registration;
     this.onServerRemoval = onServerRemoval;
     this.group = group;
-    this.self = self;
     this.directory = directory;
     this.member = member;
   }
@@ -117,9 +114,8 @@ final class MembershipLoop implements AutoCloseable {
         // At once: from now on, earlier copies of the directory are refused.
         registration.refresh(group).join();
       }
-      boolean settled = now != Placement.CANDIDATE
-          && response.hasMember()
-          && response.getMember().getRole() == ServerMember.Role.VOTER;
+      boolean settled =
+          response.hasMember() && response.getMember().getRole() == ServerMember.Role.VOTER;
       pause = now == Placement.INVITED ? INVITED_PERIOD : settled ? SETTLED_PERIOD : PERIOD;
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed round must not stop the loop.
@@ -146,8 +142,7 @@ final class MembershipLoop implements AutoCloseable {
 
   /** Takes one step with the PD member, and returns its relation to the group. */
   private Placement follow(ChangeServerResponse response) {
-    CandidateRule rule = new CandidateRule(
-        group.list().join(), new AdmissionRule(response.getTable().getServersList()), self);
+    CandidateRule rule = new CandidateRule(group.list().join());
     member.learn(rule.members());
     long invitation = CandidateRule.invitationIn(response);
     ServerIdentity before = directory.identity();
@@ -155,14 +150,16 @@ final class MembershipLoop implements AutoCloseable {
     long id = next.placementId();
     if (before.placement() == Placement.NONE && next.placement() == Placement.INVITED) {
       LOG.info("server is invited into the PD group: pd={}", id);
-      directory.write(response.getSettings());
+      if (response.hasSettings()) {
+        directory.write(response.getSettings());
+      }
     }
     directory.write(next);
     if (next.placement() == Placement.NONE && before.placement() != Placement.NONE) {
       LOG.info(
           "PD member was removed, the server continues as a store: pd={}", before.placementId());
       member.stop();
-      directory.write(PlacementSettings.getDefaultInstance());
+      directory.deleteSettings();
     } else if (next.placement() == Placement.INVITED) {
       member.start();
       group
@@ -170,32 +167,11 @@ final class MembershipLoop implements AutoCloseable {
           .change(ChangeServerRequest.newBuilder()
               .setOffer(PlacementOffer.newBuilder().setPlacementId(id).setInvitation(invitation)))
           .join();
-    } else if (next.placement() == Placement.CANDIDATE) {
-      if (rule.role(id) == Role.WAITING && response.hasSettings()) {
-        inherit(response.getSettings());
-      }
-      // The PD member of a learner cannot vote before the server is promoted.
-      boolean learner = response.getMember().getRole() == ServerMember.Role.LEARNER;
-      Optional<Long> predecessor = rule.predecessor(id);
-      if (predecessor.isPresent()) {
-        group.remove(predecessor.get()).join();
-      } else if (!(learner && rule.role(id) == Role.LEARNER)) {
-        group.add(id).join();
-      }
+    }
+    if (member.hasRecordedSettings()) {
+      directory.deleteSettings();
     }
     return next.placement();
-  }
-
-  /**
-   * Restarts a member that has not entered the group yet, so that it can never lead with other
-   * settings.
-   */
-  private void inherit(PlacementSettings settings) {
-    if (!settings.equals(directory.readSettings())) {
-      member.stop();
-      directory.write(settings);
-    }
-    member.start();
   }
 
   @Override

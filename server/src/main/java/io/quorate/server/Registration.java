@@ -7,12 +7,14 @@ import io.quorate.model.NotAdmitted;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
+import io.quorate.proto.GivenOptions;
 import io.quorate.proto.RestorePlan;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.StoreStats;
 import io.quorate.store.StoreIdentity;
 import io.quorate.store.StoreOwner;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +34,15 @@ final class Registration implements StoreOwner {
   private static final long GENERATION_SECONDS = 10;
 
   private final ServerStart start;
+  private final GivenOptions options;
   private volatile long nextGenerationNanos = System.nanoTime();
 
   private volatile BooleanSupplier unreachable = () -> false;
   private volatile Runnable refreshSoon = () -> {};
 
-  Registration(ServerStart start) {
+  /** @param options the settings of the cluster that the server was given */
+  Registration(ServerStart start, Map<String, String> options) {
+    this.options = GivenOptions.newBuilder().putAllValues(options).build();
     this.start = start;
   }
 
@@ -87,7 +92,9 @@ final class Registration implements StoreOwner {
 
   /** Reports the current claim. The response has no member if PD cannot record it yet. */
   CompletableFuture<ChangeServerResponse> refresh(MembersClient group) {
-    return group.servers().change(ChangeServerRequest.newBuilder().setRefresh(start.claim()));
+    return group
+        .servers()
+        .change(ChangeServerRequest.newBuilder().setRefresh(start.claim()).setOptions(options));
   }
 
   /**

@@ -33,14 +33,16 @@ final class RetiredVoter {
     contacts = new TreeSet<>(group.values());
   }
 
-  /** Blocks until the group no longer has the member, or the server has failed. */
-  void awaitRemoval(ServerConfig config, Future<?> failure) {
+  /**
+   * Blocks until the group no longer has the member. Returns false if the server has failed before.
+   */
+  boolean awaitRemoval(ServerConfig config, Future<?> failure) {
     try (IoThreads loop = new IoThreads(1, "discovery");
         ServerQueries queries = new ServerQueries(config, loop)) {
       for (int round = 0; !failure.isDone() && !Thread.currentThread().isInterrupted(); round++) {
         if (pollRemoval(
             addresses -> queries.responses(queries.members(addresses)).values())) {
-          return;
+          return true;
         }
         if (round % ROUNDS_PER_LOG == 0) {
           LOG.warn(
@@ -49,6 +51,7 @@ final class RetiredVoter {
         }
         LockSupport.parkNanos(PAUSE.toNanos());
       }
+      return false;
     }
   }
 

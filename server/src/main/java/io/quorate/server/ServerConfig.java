@@ -8,8 +8,8 @@ import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.listen.ListenAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -24,8 +24,7 @@ import java.util.function.Function;
  * @param engine further limits of the store
  * @param placements returns the configuration of a PD member for its directory, without its id and
  *     group
- * @param tokenTtl how long a user's token stays valid after its last use
- * @param backendQuota quota of the namespace {@code default} in bytes; 0: none
+ * @param options the settings of the cluster that the server was given, by name
  */
 public record ServerConfig(
     Path dataDir,
@@ -37,8 +36,7 @@ public record ServerConfig(
     Function<List<Endpoint>, StoreConfig> stores,
     StoreEngineConfig engine,
     Function<Path, PlacementConfig> placements,
-    Duration tokenTtl,
-    long backendQuota) {
+    Map<String, String> options) {
   /** Reports invalid options before the server writes or waits for anything. */
   public ServerConfig {
     var _ = stores.apply(List.of(Endpoint.parse(cluster.self())));

@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.file.Directories;
 import io.quorate.file.FileStatus;
 import io.quorate.file.OwnerOnly;
 import io.quorate.placement.node.member.MemberIdentityStore;
@@ -13,6 +14,7 @@ import io.quorate.store.StoreStartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -140,7 +142,7 @@ public final class ServerDirectory implements AutoCloseable {
   }
 
   /**
-   * Each PD member and each rebuild has a directory of its own, so none is ever deleted or renamed.
+   * Each PD member and each rebuild has a directory of its own, so none is renamed or used twice.
    */
   Path placement() {
     ServerIdentity now = identity;
@@ -148,7 +150,7 @@ public final class ServerDirectory implements AutoCloseable {
         + (now.rebuild().isEmpty() ? "" : "-" + URLEncoder.encode(now.rebuild(), UTF_8)));
   }
 
-  /** Returns the settings that the PD member has inherited from a leader. */
+  /** Returns the settings that the PD member has from a leader of release 0.9. */
   PlacementSettings readSettings() {
     try {
       return ServerFiles.SETTINGS.read(own.path()).orElse(PlacementSettings.getDefaultInstance());
@@ -187,5 +189,23 @@ public final class ServerDirectory implements AutoCloseable {
   @Override
   public void close() {
     own.close();
+  }
+
+  /** Deletes the inherited settings, if there are any. */
+  synchronized void deleteSettings() {
+    try {
+      Files.deleteIfExists(own.path().resolve(ServerFiles.SETTINGS.name()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Deletes the data of all PD members that the server has had. Its identity must name none. */
+  void deletePlacementData() {
+    try (DirectoryStream<Path> members = Files.newDirectoryStream(root, "pd-[0-9]*")) {
+      members.forEach(Directories::delete);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

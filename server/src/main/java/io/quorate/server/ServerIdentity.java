@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.file.Checksums;
@@ -40,9 +41,11 @@ record ServerIdentity(
     NONE,
     /** One of the first members of a new or rebuilt group. */
     INITIAL,
-    /** Not yet added to the group. */
-    CANDIDATE,
-    /** Like a candidate, but only while PD's leader wants it. From feature level 15 on. */
+    /**
+     * Not yet a voter. It runs only while PD's leader wants it. Releases up to 0.9 also stored
+     * CANDIDATE.
+     */
+    @JsonAlias("CANDIDATE")
     INVITED,
     /** Was added later. */
     JOINED

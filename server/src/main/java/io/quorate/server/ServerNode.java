@@ -14,15 +14,14 @@ import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.model.NotAdmitted;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.model.ServerMembers;
-import io.quorate.placement.node.InheritedSettings;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
 import io.quorate.placement.node.SharedPorts;
+import io.quorate.placement.settings.ReleasedSettings;
 import io.quorate.proto.CallBackRequest;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementMember;
-import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerDescription.Stage;
 import io.quorate.proto.ServerMember;
 import io.quorate.region.oracle.OracleState;
@@ -139,7 +138,7 @@ public final class ServerNode implements AutoCloseable {
         ServerPorts.identityIn(ServerDirectory.store(config.dataDir())),
         () -> placement.map(ServerNode::view),
         new SecureRandom()::nextLong);
-    registration = new Registration(start);
+    registration = new Registration(start, config.options());
     findCluster(claim);
     key = findKey();
     StoreConfig storeConfig = storeConfig();
@@ -155,9 +154,6 @@ public final class ServerNode implements AutoCloseable {
     } while (started.isEmpty());
     store = started.get();
     parts.push(store);
-    if (directory.identity().placement() != Placement.NONE && placement.isEmpty()) {
-      startPlacement(storeConfig);
-    }
     Futures.ignore(store.failure().thenAccept(failure::complete));
     // The store needs PD for its last requests, and closes the ports when it stops.
     parts.push(() -> placement.ifPresent(PlacementNode::handOver));
@@ -167,7 +163,6 @@ public final class ServerNode implements AutoCloseable {
   private void followCluster(StoreConfig storeConfig) {
     MembershipLoop membership = new MembershipLoop(
         ServerPorts.membersOf(store),
-        config.cluster().self(),
         directory,
         new OwnMember(storeConfig),
         registration,
@@ -222,6 +217,11 @@ public final class ServerNode implements AutoCloseable {
     }
 
     @Override
+    public boolean hasRecordedSettings() {
+      return placement.filter(node -> node.image().settings().getVersion() > 0).isPresent();
+    }
+
+    @Override
     public void stop() {
       stopPlacement();
     }
@@ -235,8 +235,6 @@ public final class ServerNode implements AutoCloseable {
       StoreConfig storeConfig, Function<Supplier<StoreNode>, StoreNode> startStore) {
     boolean restarts = start.state() == StartState.CHECKING;
     ServerIdentity identity = directory.identity();
-    boolean candidate =
-        identity.placement() == Placement.CANDIDATE && !directory.hasPlacementData();
     CompletableFuture<String> abandoned = failure.copy();
     try (RestartLoop check = new RestartLoop(config, start)) {
       if (restarts) {
@@ -244,7 +242,7 @@ public final class ServerNode implements AutoCloseable {
         // A later copy of the directory must look for this process here.
         directory.write(start.locatedIdentity());
       }
-      if (identity.placement() != Placement.NONE && !candidate) {
+      if (identity.placement() != Placement.NONE) {
         startPlacement(storeConfig);
       }
       if (restarts) {
@@ -265,8 +263,13 @@ public final class ServerNode implements AutoCloseable {
         start.onStopped();
         return Optional.empty();
       }
-      if (e.retiredStore().isPresent() && placement.isPresent()) {
-        new RetiredVoter(identity.placementId(), members()).awaitRemoval(config, failure);
+      if (e.retiredStore().isPresent()
+          && (placement.isEmpty()
+              || new RetiredVoter(identity.placementId(), members())
+                  .awaitRemoval(config, failure))) {
+        stopPlacement();
+        directory.write(directory.identity().withPlacement(Placement.NONE, 0));
+        directory.deletePlacementData();
       }
       StoreStartException cause =
           e.notAdmitted().isPresent() ? e : refusal.map(StoreStartException::of).orElse(e);
@@ -345,7 +348,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void findCluster(ServerMember claim) {
-    StartRule rule = new StartRule(config.cluster(), claim, ServerIdentity.drawPlacementId());
+    StartRule rule = new StartRule(config.cluster(), claim);
     if (start.state() == StartState.DISCOVERING) {
       new DiscoveryLoop(config, directory, rule, new DiscoveryService(start, Optional.empty()))
           .run();
@@ -410,8 +413,9 @@ public final class ServerNode implements AutoCloseable {
     ServerIdentity identity = directory.identity();
     boolean initial = identity.placement() == Placement.INITIAL;
     Map<Long, String> members = members();
-    InheritedSettings inherited = new InheritedSettings(directory.readSettings());
-    PlacementConfig member = placementConfig(inherited)
+    PlacementConfig member = config
+        .placements()
+        .apply(directory.placement())
         .withMember(identity.placementId(), config.cluster().self(), "", members)
         .withRebuild(initial ? identity.rebuild() : "")
         .withRejoin(!initial && members.size() > 1);
@@ -421,13 +425,13 @@ public final class ServerNode implements AutoCloseable {
         .withChannels(ports::openToMember)
         .withCertificates(
             storeConfig.security().clients().map(ListenerTls::namesUsers).orElse(false))
-        .withTokenTtl(config.tokenTtl())
-        .withBackendQuota(config.backendQuota());
+        .withOptions(config.options())
+        .withInherited(ReleasedSettings.read(directory.readSettings()));
     String clientAddress =
         storeConfig.addresses().advertisedClient().orElseThrow().toString();
     PlacementNode node = PlacementNode.start(
         member,
-        inherited.applyTo(provided),
+        provided,
         new SharedPorts(
             clientAddress,
             this::servePeers,
@@ -437,22 +441,6 @@ public final class ServerNode implements AutoCloseable {
     placement = Optional.of(node);
     Futures.ignore(node.failure()
         .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason))));
-  }
-
-  private PlacementConfig placementConfig(InheritedSettings inherited) {
-    PlacementConfig own = config.placements().apply(directory.placement());
-    if (inherited.inherited().equals(PlacementSettings.getDefaultInstance())) {
-      return own;
-    }
-    LOG.info(
-        "PD takes the settings that its options leave out from server/pd-settings: settings={}",
-        inherited.inherited().toString().replaceAll("\\s+", " ").strip());
-    try {
-      return inherited.applyTo(own);
-    } catch (IllegalArgumentException e) {
-      throw new StoreStartException("the options contradict server/pd-settings (" + e.getMessage()
-          + "): give this server the options of the other placement drivers");
-    }
   }
 
   private void onMembers(List<MemberStatus> members) {
@@ -525,18 +513,12 @@ public final class ServerNode implements AutoCloseable {
     return ProcessHealth.GOOD.with(Condition.STARTING, address.problem()).and(placementHealth());
   }
 
+  /** A server that serves must not fail its probes while its new member catches up. */
   private ProcessHealth placementHealth() {
-    if (directory.identity().placement() == Placement.INVITED) {
-      // A server that serves must not fail its probes while its new member catches up.
-      return ProcessHealth.GOOD;
-    }
-    return ProcessHealth.GOOD
-        .with(
-            Condition.STARTING,
-            directory.identity().placement() == Placement.CANDIDATE
-                ? "the placement driver does not vote yet"
-                : "")
-        .and(placement.map(PlacementNode::health).orElse(ProcessHealth.GOOD));
+    return placement
+        .filter(_ -> directory.identity().placement() != Placement.INVITED)
+        .map(PlacementNode::health)
+        .orElse(ProcessHealth.GOOD);
   }
 
   private String ofPlacement(Function<PlacementNode, String> text) {

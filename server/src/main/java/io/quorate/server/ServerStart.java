@@ -16,6 +16,7 @@ import io.quorate.proto.ServerRun;
 import io.quorate.proto.ServerTable;
 import io.quorate.proto.VolumeReport;
 import io.quorate.server.RestartRule.Step;
+import io.quorate.server.ServerIdentity.Placement;
 import io.quorate.store.StoreIdentity;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -65,6 +66,8 @@ final class ServerStart {
 
   /** Only {@link #store} uses it, which one thread calls at a time. */
   private volatile boolean hasOwnRun;
+
+  private volatile boolean hasVoted;
 
   @GuardedBy("this")
   private StartState state;
@@ -356,6 +359,11 @@ final class ServerStart {
         .addAllRuns(membership.getRunsList())
         .setPlacementId(identity.placementId())
         .setPlacementIncarnation(placement.get().map(PlacementView::incarnation).orElse(0L));
+    // Otherwise it would undo an operator's removal of its PD.
+    if (identity.placement() == Placement.INITIAL || identity.placement() == Placement.JOINED) {
+      hasVoted = true;
+    }
+    claim.setAddsPlacement(attributes.getAddsPlacement() && !hasVoted);
     restoreEpoch().ifPresent(claim::setRestoreEpoch);
     store.ifPresent(
         known -> claim.setStoreId(known.store().value()).setStoreIncarnation(known.incarnation()));

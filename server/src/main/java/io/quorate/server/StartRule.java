@@ -2,7 +2,6 @@ package io.quorate.server;
 
 import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.member.AdmissionRule;
-import io.quorate.placement.node.member.MemberChangeRule;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.ServerDescription;
@@ -25,13 +24,12 @@ import java.util.stream.Stream;
  *
  * <p>A new directory may replace a lost one, so a majority of new directories proves nothing. The
  * first server of the list creates a cluster only if all listed servers are new, and records their
- * incarnations. Any other directory can only join. Its PD member gets a new id, so that the lost
- * one can never vote beside it.
+ * incarnations. Any other directory can only join. If the leader invites it, its PD member gets a
+ * new id, so that the lost one can never vote beside it.
  *
  * @param claim of this server, without its directories
- * @param newId for a PD member that this server adds
  */
-record StartRule(ClusterSettings settings, ServerMember claim, long newId) {
+record StartRule(ClusterSettings settings, ServerMember claim) {
   /**
    * What one round of requests has found.
    *
@@ -81,7 +79,7 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId) {
     return found.placement().stream()
         .filter(group -> group.getLeaderId() != 0)
         .max(Comparator.comparingLong(MembersResponse::getTerm))
-        .<Step>map(group -> new Step.Start(join(own, group, table(found))))
+        .<Step>map(group -> new Step.Start(join(own, group)))
         .orElseGet(
             () -> new Step.Wait(
                 showsCluster(found) ? Stage.JOINING : own.stage(),
@@ -144,27 +142,10 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId) {
             Stage.NEW, "the first server listens for an existing cluster before it creates one");
   }
 
-  private ServerIdentity join(ServerIdentity own, MembersResponse group, ServerTable table) {
-    List<ServerMember> records = table.getServersList();
-    Map<Long, String> members = group.getMembersList().stream()
-        .collect(Collectors.toMap(PlacementMember::getMemberId, PlacementTraffic::peerAddress));
-    ServerIdentity joined = own.withMembers(members);
-    Optional<ServerMember> predecessor =
-        new AdmissionRule(records).memberAt(claim).filter(member -> member.getStoreId() != 0);
-    if (table.getPlacement().getSize() > 0
-        && predecessor
-            .filter(member -> member.getRole() == ServerMember.Role.VOTER)
-            .isPresent()) {
-      // Another server may take the lost vote at any moment, so the leader decides which one does.
-      return joined;
-    }
-    boolean replaces = settings.idIn(members) != 0
-        || predecessor.filter(member -> member.getPlacementId() != 0).isPresent();
-    // An added member may start with the command line with which it once created the cluster.
-    boolean adds = settings.isListed()
-        && (settings.existing() || (!records.isEmpty() && predecessor.isEmpty()))
-        && members.size() < MemberChangeRule.MAX_VOTERS;
-    return replaces || adds ? joined.withPlacement(Placement.CANDIDATE, newId) : joined;
+  /** Only PD's leader gives the server a vote. */
+  private static ServerIdentity join(ServerIdentity own, MembersResponse group) {
+    return own.withMembers(group.getMembersList().stream()
+        .collect(Collectors.toMap(PlacementMember::getMemberId, PlacementTraffic::peerAddress)));
   }
 
   /**
@@ -180,9 +161,7 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId) {
     if (own.placement() == Placement.NONE
         || (own.placement() == Placement.INVITED && lacksPlacementData)) {
       // If the invitation is still open, the server follows it again with a new id.
-      return settings.addPlacement()
-          ? own.withPlacement(Placement.CANDIDATE, newId)
-          : own.withPlacement(Placement.NONE, 0);
+      return own.withPlacement(Placement.NONE, 0);
     }
     boolean alone = own.members().keySet().equals(Set.of(own.placementId()));
 
@@ -193,6 +172,6 @@ record StartRule(ClusterSettings settings, ServerMember claim, long newId) {
       throw new StoreStartException(
           "the data of the only placement driver is missing: restore its directory, or start with --rebuild");
     }
-    return lost ? own.withPlacement(Placement.CANDIDATE, newId) : own;
+    return lost ? own.withPlacement(Placement.NONE, 0) : own;
   }
 }

@@ -108,7 +108,7 @@ final class Disasters {
     rebuild = "rebuild-" + cluster.nextNumber();
     for (String address : survivors) {
       SimDisk disk = disk(address);
-      disk.identity = new StartRule(settings(address), ServerMember.getDefaultInstance(), 0)
+      disk.identity = new StartRule(settings(address), ServerMember.getDefaultInstance())
           .resume(disk.identity, /* lacksPlacementData= */ false);
       disk.seat = 0;
       disk.term = 0;
@@ -325,7 +325,7 @@ final class Disasters {
     return disks.keySet().stream()
         .allMatch(address -> server(address)
             .filter(server -> server.is(StartState.ADMITTED)
-                && server.disk.identity.placement() != Placement.CANDIDATE)
+                && server.disk.identity.placement() != Placement.INVITED)
             .isPresent());
   }
 

@@ -6,6 +6,7 @@ import io.quorate.model.ServerMembers;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberStatus;
+import io.quorate.proto.ServerMember;
 import io.quorate.proto.StoreState;
 import io.quorate.server.SimServer.CommandLine;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,11 @@ class RenewalSimulation {
     DEATH,
     DEATH_THEN_REMOVE,
     DEATH_AND_RETURN,
-    NEW_DISK_THEN_DRAIN
+    NEW_DISK_THEN_DRAIN,
+    ADD_THEN_REMOVE,
+    REMOVE_THEN_ADD,
+    DEATH_REMOVE_AND_ADD,
+    GROW_AND_SHRINK
   }
 
   private record Machine(CommandLine line, SimDisk disk) {
@@ -127,6 +133,52 @@ class RenewalSimulation {
 
     private void join(String address) {
       start(address, Map.of(), machines.stream().map(Machine::address).toList());
+      awaitJoined(address);
+    }
+
+    /** By etcd's member add, and the variables that it prints. */
+    private void add(String address) {
+      await("a leader", /* crashes= */ false, () -> true);
+      ServerMember member = ServerMember.newBuilder()
+          .setMemberId(cluster.nextNumber())
+          .addPeerUrls("http://" + address)
+          .build();
+      assertThat(cluster.leader().apply(rule -> rule.add(member)).getDone()).isTrue();
+      Map<Long, String> listed = new TreeMap<>();
+      Stream.concat(machines.stream().map(Machine::address), Stream.of(address))
+          .forEach(each -> listed.put(listed.size() + 1L, each));
+      Machine machine = new Machine(
+          new CommandLine(
+              address,
+              new ClusterSettings(address, listed, SimCluster.TOKEN, List.of(), true, false, "")),
+          new SimDisk(cluster.nextNumber()));
+      machines.add(machine);
+      cluster.start(machine.line, machine.disk);
+      awaitJoined(address);
+    }
+
+    private void growAndShrink() {
+      boolean allVote = machines.size() == size;
+      add(address(size));
+      add(address(size + 1));
+      requireSafe();
+      if (allVote) {
+        await(
+            "two more voters",
+            /* crashes= */ false,
+            () -> cluster.placement().state().voters().size() == size + 2);
+      }
+      for (Machine extra : List.copyOf(machines.subList(machines.size() - 2, machines.size()))) {
+        if (random.nextBoolean()) {
+          remove(extra);
+        } else {
+          drain(extra);
+        }
+        requireSafe();
+      }
+    }
+
+    private void awaitJoined(String address) {
       await(
           "joined",
           /* crashes= */ true,
@@ -149,6 +201,18 @@ class RenewalSimulation {
           remove(old);
           join(successor);
         }
+        case ADD_THEN_REMOVE -> {
+          add(successor);
+          remove(old);
+        }
+        case REMOVE_THEN_ADD, DEATH_REMOVE_AND_ADD -> {
+          if (way == Way.DEATH_REMOVE_AND_ADD) {
+            switchOff(old);
+          }
+          remove(old);
+          add(successor);
+        }
+        case GROW_AND_SHRINK -> growAndShrink();
         case DRAIN -> {
           join(successor);
           drain(old);
@@ -242,11 +306,23 @@ class RenewalSimulation {
       List<MemberStatus> group = listing.getPlacementMembersList();
       return cluster.leader().connected().size() == machines.size()
           && listing.getPlacementPlan().getInvitedStore() == 0
-          && group.size() == size
+          && group.size() >= size
+          && group.size() % 2 == 1
+          && survivesEachZone(group)
           && group.stream().allMatch(pd -> ServerMembers.isVoter(pd) && pd.getUp())
           && zones(group.stream().map(MemberStatus::getAddress).toList())
               == zones(machines.stream().map(Machine::address).toList())
           && cluster.leader().health().majorities().failuresSurvived() > 0;
+    }
+
+    private boolean survivesEachZone(List<MemberStatus> group) {
+      return zones(machines.stream().map(Machine::address).toList()) < 3
+          || group.stream()
+              .collect(Collectors.groupingBy(
+                  pd -> SimLeader.zoneOf(pd.getAddress()), Collectors.counting()))
+              .values()
+              .stream()
+              .allMatch(votes -> 2 * votes < group.size());
     }
 
     private static long zones(List<String> addresses) {

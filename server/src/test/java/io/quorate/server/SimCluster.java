@@ -345,8 +345,8 @@ final class SimCluster {
         !created || earlier.isPresent() || !removedLines.contains(server.line),
         Finding.REMOVED_SERVER_RETURNED);
     check(
-        !added || !settings.isListed() || server.disk.identity.placement() != Placement.NONE,
-        Finding.VOTER_WITHOUT_PLACEMENT);
+        !added || server.disk.identity.placement() == Placement.NONE,
+        Finding.VOTE_WITHOUT_INVITATION);
     check(
         server.disk.membership.getGeneration()
                 >= recorded.getOrDefault(server.disk.identity.incarnation(), 0L)
@@ -384,10 +384,7 @@ final class SimCluster {
             Finding.STOP_NOT_SURVIVED);
       }
       // Version 0.5 told systemd as soon as the store had joined.
-      if (!server.ready
-          && (oldRules
-              || (report.getIncomplete().isEmpty()
-                  && server.disk.identity.placement() != Placement.CANDIDATE))) {
+      if (!server.ready && (oldRules || report.getIncomplete().isEmpty())) {
         server.ready = true;
         check(hasReplaced(health.cluster(), server, voters), Finding.READY_TOO_EARLY);
       }

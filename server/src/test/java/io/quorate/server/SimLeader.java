@@ -311,27 +311,24 @@ final class SimLeader {
     }
     server.start.store(response.setTable(image().servers()).build(), /* due= */ false);
     cluster.onRecorded(disk);
-    CandidateRule rule = new CandidateRule(
-        placement.members(), new AdmissionRule(table.getServersList()), server.address());
+    CandidateRule rule = new CandidateRule(placement.members());
     long invitation = CandidateRule.invitationIn(response.build());
     boolean wasInvited = disk.identity.placement() == Placement.INVITED;
-    disk.identity = rule.follow(disk.identity, invitation != 0, cluster.nextNumber());
-    if (wasInvited && disk.identity.placement() == Placement.INVITED) {
+    disk.identity = rule.follow(
+        disk.identity,
+        invitation != 0 || (wasInvited && cluster.hasOldRules()),
+        cluster.nextNumber());
+    if (cluster.hasOldRules() && disk.identity.placement() == Placement.INVITED) {
+      // In version 0.5, a server added its PD by itself.
+      if (groupRule().add(disk.seat, member.get().getRole())
+          instanceof MemberChangeRule.Step.Change) {
+        placement.change(disk.seat, /* add= */ true);
+      }
+    } else if (wasInvited && disk.identity.placement() == Placement.INVITED) {
       // A round later than the identity, so that a crash can come between them.
       offer(disk, invitation);
     } else if (wasInvited && disk.identity.placement() == Placement.NONE) {
       cluster.reached("withdrawn invitation");
-    } else if (disk.identity.placement() == Placement.CANDIDATE) {
-      rule.predecessor(disk.seat).ifPresentOrElse(this::removeSeat, () -> {
-        if (groupRule().add(disk.seat, member.get().getRole())
-            instanceof MemberChangeRule.Step.Change) {
-          ListStoresResponse now = listing();
-          if (now.hasPlacementPlan()) {
-            record(now.getServersList(), new PlacementVoters(now).beforePromotion());
-          }
-          placement.change(disk.seat, /* add= */ true);
-        }
-      });
     }
   }
 

@@ -62,7 +62,7 @@ final class SimStarts {
       ServerIdentity own = server.start.locatedIdentity();
       // A crash may have left an invited PD without data.
       server.disk.identity = own.placement() == Placement.INVITED
-          ? new StartRule(server.line.settings(), server.attributes, cluster.nextNumber())
+          ? new StartRule(server.line.settings(), server.attributes)
               .resume(own, /* lacksPlacementData= */ server.disk.seat != own.placementId())
           : own;
       start(server);
@@ -97,7 +97,7 @@ final class SimStarts {
     long newId = cluster.nextNumber();
     // The operator creates no second cluster: only the first start of all servers waits long
     // enough.
-    StartRule.Step step = new StartRule(settings, claim, newId)
+    StartRule.Step step = new StartRule(settings, claim)
         .discover(
             server.disk.identity,
             new StartRule.Findings(
@@ -119,10 +119,10 @@ final class SimStarts {
       ClusterSettings settings, ServerIdentity joined, long newId) {
     long id = settings.idIn(joined.members());
     if (id != 0) {
-      return joined.withPlacement(Placement.CANDIDATE, id);
+      return joined.withPlacement(Placement.INVITED, id);
     }
     return settings.isListed() && settings.existing()
-        ? joined.withPlacement(Placement.CANDIDATE, newId)
+        ? joined.withPlacement(Placement.INVITED, newId)
         : joined.withPlacement(Placement.NONE, 0);
   }
 

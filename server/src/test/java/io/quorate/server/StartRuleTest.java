@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.file.Checksums;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.ServerDescription;
@@ -48,8 +49,7 @@ class StartRuleTest {
         set.contains("rebuild") ? "r1" : "");
     return new StartRule(
         settings,
-        settings.claim(ServerMember.newBuilder().addPeerUrls("http://" + self).build()),
-        DRAWN);
+        settings.claim(ServerMember.newBuilder().addPeerUrls("http://" + self).build()));
   }
 
   private static Findings found(Map<String, ServerDescription> servers) {
@@ -112,31 +112,37 @@ class StartRuleTest {
   }
 
   @Test
-  void lostDiskGetsAnotherPlacementId() {
+  void lostDiskStartsNoPlacementDriverByItself() {
     assertThat(first.discover(EMPTY, running(Map.of("b:1", MEMBER), THREE)))
-        .isEqualTo(
-            new Step.Start(EMPTY.withMembers(THREE).withPlacement(Placement.CANDIDATE, DRAWN)));
+        .isEqualTo(new Step.Start(EMPTY.withMembers(THREE)));
   }
 
   @Test
-  void removedMemberReturnsOnlyOnRequest() {
+  void noOptionGivesAServerAVote() {
     Map<Long, String> two = Map.of(2L, "b:1", 3L, "c:1");
     Findings cluster = running(Map.of("b:1", MEMBER), two);
     ServerIdentity store = EMPTY.withMembers(two);
-    ServerIdentity candidate = store.withPlacement(Placement.CANDIDATE, DRAWN);
 
-    assertThat(first.discover(EMPTY, cluster)).isEqualTo(new Step.Start(store));
-    assertThat(rule("a:1", THREE, "existing").discover(EMPTY, cluster))
-        .isEqualTo(new Step.Start(candidate));
-    assertThat(rule("a:1", THREE, "existing").resume(store, true)).isEqualTo(store);
-    assertThat(rule("a:1", THREE, "add").resume(store, true)).isEqualTo(candidate);
+    for (String option : List.of("", "existing", "add")) {
+      assertThat(rule("a:1", THREE, option).discover(EMPTY, cluster))
+          .isEqualTo(new Step.Start(store));
+      assertThat(rule("a:1", THREE, option).resume(store, true)).isEqualTo(store);
+    }
+  }
+
+  @Test
+  void aStoredCandidateCountsAsInvited() throws Exception {
+    ServerIdentity invited = founder.withPlacement(Placement.INVITED, DRAWN);
+    String json = invited.encode().split("\n", 2)[1].replace("INVITED", "CANDIDATE");
+    assertThat(ServerIdentity.decode(
+            "kind=server format=1 checksum=" + Checksums.hex(json) + "\n" + json))
+        .isEqualTo(invited);
   }
 
   @Test
   void lostDirectoryOfPdNeverBeginsAGroupExceptByRebuild() {
     assertThat(first.resume(founder, false)).isEqualTo(founder);
-    assertThat(first.resume(founder, true))
-        .isEqualTo(founder.withPlacement(Placement.CANDIDATE, DRAWN));
+    assertThat(first.resume(founder, true)).isEqualTo(founder.withPlacement(Placement.NONE, 0));
     assertThatThrownBy(() -> first.resume(founder.withMembers(Map.of(1L, "a:1")), true))
         .hasMessageContaining("--rebuild");
 

@@ -8,6 +8,7 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.MembersClient;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.health.PlacementVoters;
 import io.quorate.model.ServerMembers;
 import io.quorate.model.StoreNames;
 import io.quorate.proto.ChangeMemberResponse;
@@ -47,7 +48,9 @@ public final class PdMemberCommands {
 
   private static void print(Output output, PlacementClient pd) {
     List<MemberStatus> members = pd.group().list().join();
-    StoreNames names = StoreArguments.names(pd);
+    ListStoresResponse cluster = pd.stores().join();
+    StoreNames names = new StoreNames(cluster.getStoresList());
+    int size = cluster.getPlacementPlan().getSize();
     output.print(members.stream().map(member -> json(member, names)).toList(), out -> {
       Table table =
           new Table("%-7s %-8s %-5s %s").row("pd", "role", "state", "address").last("server");
@@ -59,6 +62,10 @@ public final class PdMemberCommands {
               member.getAddress())
           .last(names.at(member.getAddress())));
       table.print(out);
+      if (new PlacementVoters(cluster).target() < size) {
+        out.println(
+            "the group grows to " + size + " voters when its servers and their zones allow it");
+      }
     });
   }
 
@@ -202,7 +209,7 @@ public final class PdMemberCommands {
   @Command(
       name = "resize",
       description =
-          "Sets the number of placement drivers that a cluster of servers keeps. Servers without one then start the missing ones. To shrink the group, use 'pd remove'.")
+          "Sets the number of placement drivers that a cluster of servers keeps. It has fewer while its servers allow no more.")
   private static final class ResizeCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions cluster = new ClientOptions();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "scheduler",
     description = {
       "Show, pause or resume the schedulers of the placement driver.",
-      "Their limits are options of 'quorate pd run'."
+      "'quorate settings' has their limits."
     })
 public final class SchedulerCommand implements Runnable {
   @Spec

@@ -1,5 +1,7 @@
 package io.quorate.cli.admin;
 
+import static org.awaitility.Awaitility.await;
+
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
@@ -76,7 +78,8 @@ public final class StoreCommand implements Runnable {
   @Command(
       name = "drain",
       description = {
-        "Drains a store permanently: its replicas are recreated on other stores, then it is retired automatically. A server also hands its placement driver to another one, and may then be switched off.",
+        "Drains a store permanently: its replicas are recreated on other stores, then it is retired automatically. A server also gives up its placement driver. Waits, and exits with 0 when the machine may be switched off.",
+        "With --wait it also waits if the drain needs a further store. After a timeout the drain continues, and the command may be repeated.",
         "'store why' shows the remaining replicas. 'store undrain' cancels the drain until the store is retired. The data directory of a retired store cannot be used again."
       })
   int drain(
@@ -84,7 +87,23 @@ public final class StoreCommand implements Runnable {
       @Mixin Output output,
       @Mixin WaitOptions wait,
       @Parameters(paramLabel = "STORE", description = StoreArguments.DESCRIPTION) String store) {
-    return change(cluster, output, store, ChangeStoreRequest.Change.DRAIN, wait, WaitLoop::retired);
+    Changed changed = cluster.withPlacement(pd -> {
+      StoreId id = StoreArguments.find(pd, store);
+      StoreState state = begin(cluster, pd, id, ChangeStoreRequest.Change.DRAIN);
+      ListStoresResponse begun = pd.stores().join();
+      return warnIfEndless(begun, id.value()) && !wait.wanted()
+          ? new Changed(id.value(), state, /* done= */ false, begun)
+          : await(pd, id, state, wait, WaitLoop::drained);
+    });
+    print(output, changed, /* drains= */ true);
+    return changed.done() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  private static StoreState begin(
+      ClientOptions cluster, PlacementClient pd, StoreId id, ChangeStoreRequest.Change change) {
+    StoreState state = StoreArguments.awaitChange(pd, () -> pd.admin().changeStore(id, change));
+    cluster.markWritten("store " + id + " is " + state + " nevertheless");
+    return state;
   }
 
   @Command(name = "undrain", description = "Cancels the drain of a store.")
@@ -144,20 +163,14 @@ public final class StoreCommand implements Runnable {
       ChangeStoreRequest.Change change,
       WaitOptions wait,
       BiPredicate<WaitLoop, StoreId> done) {
-    boolean drains = change == ChangeStoreRequest.Change.DRAIN;
     Changed changed = cluster.withPlacement(pd -> {
       StoreId id = StoreArguments.find(pd, store);
-      StoreState state = StoreArguments.awaitChange(pd, () -> pd.admin().changeStore(id, change));
-      cluster.markWritten("store " + id + " is " + state + " nevertheless");
-      ListStoresResponse begun = pd.stores().join();
-      if (drains) {
-        warnIfEndless(begun, id.value());
-      }
+      StoreState state = begin(cluster, pd, id, change);
       return wait.wanted()
           ? await(pd, id, state, wait, done)
-          : new Changed(id.value(), state, /* done= */ true, begun);
+          : new Changed(id.value(), state, /* done= */ true, pd.stores().join());
     });
-    print(output, changed, drains);
+    print(output, changed, /* drains= */ false);
     return changed.done() ? ExitCode.OK : ExitCode.NO;
   }
 
@@ -177,7 +190,7 @@ public final class StoreCommand implements Runnable {
   }
 
   /** The drain stays in force, since a new store may be about to join. */
-  private void warnIfEndless(ListStoresResponse cluster, long id) {
+  private boolean warnIfEndless(ListStoresResponse cluster, long id) {
     String cause = new DrainOutlook(cluster, id).whyEndless();
     if (!cause.isEmpty()) {
       PrintWriter err = spec.commandLine().getErr();
@@ -186,6 +199,7 @@ public final class StoreCommand implements Runnable {
           + cause + ". Add a store or a server, or run 'quorate store undrain " + id + "'");
       err.flush();
     }
+    return !cause.isEmpty();
   }
 
   private static void print(Output output, Changed changed, boolean drains) {
@@ -202,13 +216,12 @@ public final class StoreCommand implements Runnable {
     }
     output.print(json, out -> {
       out.println("store " + id + " is " + changed.state()
-          + (changed.done() ? "" : ", timed out: 'quorate store why " + id + "'")
+          + (changed.done() ? "" : ", not complete: 'quorate store why " + id + "'")
           + (name.isEmpty() ? "" : " (server " + name + ")"));
       if (mustStay) {
         out.println(name + " must stay running: no other server can take its placement driver. "
-            + (changed.cluster().hasPlacementPlan() ? "Add a server" : "Upgrade all processes")
-            + ", or shrink the group with 'quorate pd remove " + name + "'");
-      } else if (!name.isEmpty() && changed.state() == StoreState.RETIRED) {
+            + "Add a server");
+      } else if (!name.isEmpty() && drains && changed.done()) {
         out.println(name + " may be switched off");
       }
     });

@@ -5,6 +5,7 @@ import io.quorate.cli.exit.Failure;
 import io.quorate.cli.text.MovesText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.health.DrainOutlook;
 import io.quorate.model.StoreId;
 import io.quorate.model.StoreNames;
 import io.quorate.proto.ChangeMemberResponse;
@@ -123,8 +124,22 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
         + (operator.getNote().isEmpty() ? "" : ": " + operator.getNote());
   }
 
-  /** Waits until the store is retired. Returns false after the timeout. */
-  boolean retired(StoreId store) {
+  /**
+   * Waits until the store's machine may be switched off. Returns false after the timeout, or when
+   * only its PD remains and has to stay.
+   */
+  boolean drained(StoreId store) {
+    Supplier<DrainOutlook> outlook =
+        () -> new DrainOutlook(placement.stores().join(), store.value());
+    return retired(store)
+        && await(() -> {
+          DrainOutlook now = outlook.get();
+          return now.maySwitchOff() || now.mustStay();
+        })
+        && outlook.get().maySwitchOff();
+  }
+
+  private boolean retired(StoreId store) {
     return store(
         store,
         status -> status.getStore().getState() == StoreState.RETIRED,

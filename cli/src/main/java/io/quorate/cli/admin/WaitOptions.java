@@ -15,7 +15,7 @@ final class WaitOptions {
       names = "--wait-timeout",
       paramLabel = "TIME",
       defaultValue = "5m",
-      description = "With --wait: maximum time to wait. Default: ${DEFAULT-VALUE}.")
+      description = "Maximum time to wait. Default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ZERO;
 
   boolean wanted() {

@@ -124,6 +124,7 @@ public final class PdRunCommand implements Callable<Integer> {
     MemoryBudget budget =
         MemoryBudget.ofPlacementDriver(memory.total(MemoryBudget.Role.PLACEMENT_DRIVER));
     PlacementConfig parsed = config().withDatabase(raft.database(budget));
+    Map<String, String> options = placement.options(spec);
     Optional<ClusterKey> shared = server.key().key();
     ServerCredentials listening = ListenerTls.credentials(server.tls().clientsAndPeers());
     boolean certificates = server.tls().clients().map(ListenerTls::namesUsers).orElse(false);
@@ -138,8 +139,7 @@ public final class PdRunCommand implements Callable<Integer> {
                     PlacementParts.of(listening, connecting, registry, shared)
                         .withCertificates(certificates)
                         .withPeerNames(peerNames)
-                        .withTokenTtl(placement.tokenTtl())
-                        .withBackendQuota(placement.backendQuota()),
+                        .withOptions(options),
                     FoundingGuard.DELAY),
                 PlacementNode::failure,
                 pd -> HealthProbe.of(pd::health)),

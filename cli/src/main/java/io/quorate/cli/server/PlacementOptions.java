@@ -3,10 +3,16 @@ package io.quorate.cli.server;
 import io.quorate.cli.text.Quantities;
 import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.schedule.Setting;
+import io.quorate.placement.settings.Settings;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /**
@@ -37,12 +43,42 @@ final class PlacementOptions {
   @Mixin
   private InitialRegionOptions initialRegions = new InitialRegionOptions();
 
-  long backendQuota() {
-    return backendQuota;
+  /**
+   * Returns the settings of the cluster that the command line, its file or its environment gives,
+   * also those with their default values.
+   *
+   * @throws IllegalArgumentException if they are invalid
+   */
+  Map<String, String> options(CommandSpec command) {
+    Map<String, String> given = new HashMap<>();
+    Map<String, String> all = new Settings(
+            ScheduleOptions.limits(command)
+                .with(
+                    Setting.MAX_REPLICAS,
+                    Integer.toString(initialRegions.initialRegions().replicas())),
+            retention.limits().retention(),
+            retention.limits().usersMayCompact(),
+            authTokenTtl,
+            backendQuota)
+        .texts();
+    all.forEach((name, text) -> {
+      if (isGiven(command, name)
+          || (name.equals(Settings.RETENTION) && isGiven(command, "auto-compaction-mode"))) {
+        given.put(name, text);
+      }
+    });
+    return given;
   }
 
-  Duration tokenTtl() {
-    return authTokenTtl;
+  private static boolean isGiven(CommandSpec command, String name) {
+    OptionSpec option = command.findOption("--" + name);
+    IDefaultValueProvider file = command.defaultValueProvider();
+    try {
+      return !option.originalStringValues().isEmpty()
+          || (file != null && file.defaultValue(option) != null);
+    } catch (Exception e) { // The interface declares it.
+      throw new IllegalStateException(e);
+    }
   }
 
   /**

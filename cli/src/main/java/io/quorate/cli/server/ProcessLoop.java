@@ -30,9 +30,13 @@ public final class ProcessLoop {
   private final PrintWriter out;
   private final PrintWriter err;
 
+  /** A drained server counts as removed. */
+  private final boolean isServer;
+
   public ProcessLoop(CommandLine command) {
     this.out = command.getOut();
     this.err = command.getErr();
+    this.isServer = command.getCommand() instanceof ServerRunCommand;
   }
 
   /** Same, for a server that never fails as a whole. */
@@ -93,7 +97,8 @@ public final class ProcessLoop {
       try {
         running = startOnceThereIsSpace(what, start);
       } catch (StoreStartException e) {
-        if (e.notAdmitted().filter(NotAdmitted::removed).isEmpty()) {
+        boolean drained = isServer && e.retiredStore().isPresent();
+        if (!drained && e.notAdmitted().filter(NotAdmitted::removed).isEmpty()) {
           throw e;
         }
         print(what + " cannot start: " + e.getMessage());

@@ -44,11 +44,8 @@ public final class RetentionOptions {
       // The default is a time. etcd keeps everything without a number of revisions.
       return HistoryLimits.of(Retention.parse(mode, "0")).withUsersMayCompact(usersMayCompact);
     }
-    // Retention takes one number and one unit.
-    String amount = retention.matches(".*[.a-z]\\d.*")
-        ? Quantities.withOneUnit(Quantities.duration(retention))
-        : retention;
-    return HistoryLimits.of(Retention.parse(mode, amount)).withUsersMayCompact(usersMayCompact);
+    return HistoryLimits.of(Retention.parse(mode, withOneUnit(retention)))
+        .withUsersMayCompact(usersMayCompact);
   }
 
   /** Returns the options as settings of a cluster's placement drivers. Defaults are omitted. */
@@ -66,5 +63,12 @@ public final class RetentionOptions {
       settings.put("pd.users-may-compact", "true");
     }
     return settings;
+  }
+
+  /** {@link Retention} takes one number and one unit. */
+  static String withOneUnit(String amount) {
+    return amount.matches(".*[.a-z]\\d.*")
+        ? Quantities.withOneUnit(Quantities.duration(amount))
+        : amount;
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.cli.server;
 import io.quorate.cli.text.Quantities;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
+import io.quorate.placement.settings.Settings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +57,17 @@ public final class ScheduleOptions {
       }
     }
     return ScheduleConfig.defaults().with(given);
+  }
+
+  /** Returns the value of any setting of the cluster in the form that PD takes. */
+  public static String normalized(String name, String text) {
+    return switch (name) {
+      case Settings.RETENTION -> RetentionOptions.withOneUnit(text);
+      case Settings.TOKEN_TTL -> Quantities.duration(text).toSeconds() + "s";
+      case Settings.BACKEND_QUOTA -> new PlacementOptions.Quota().convert(text).toString();
+      default ->
+        Setting.named(name).map(setting -> withOneUnit(setting.kind(), text)).orElse(text);
+    };
   }
 
   /** Lets the settings take the same durations and sizes as the other options. */

@@ -159,8 +159,7 @@ public final class ServerRunCommand implements Callable<Integer> {
         stores,
         store.engine(),
         placements,
-        placement.tokenTtl(),
-        placement.backendQuota());
+        placement.options(spec));
   }
 
   private StoreConfig storeConfig(List<Endpoint> pd) {

@@ -6,6 +6,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.proto.CancelOperatorRequest;
+import io.quorate.proto.ChangeSettingsRequest;
 import io.quorate.proto.ChangeStoreRequest;
 import io.quorate.proto.ChangeStoreResponse;
 import io.quorate.proto.CheckRegionsRequest;
@@ -13,6 +14,7 @@ import io.quorate.proto.CheckRegionsResponse;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.ListOperatorsRequest;
 import io.quorate.proto.ListSchedulersRequest;
+import io.quorate.proto.ListSettingsRequest;
 import io.quorate.proto.MergeRegionsRequest;
 import io.quorate.proto.MovePeerRequest;
 import io.quorate.proto.OperatorStatus;
@@ -22,6 +24,8 @@ import io.quorate.proto.PlacementAdminGrpc;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ResumeSchedulerRequest;
 import io.quorate.proto.SchedulersResponse;
+import io.quorate.proto.SettingStatus;
+import io.quorate.proto.SettingsResponse;
 import io.quorate.proto.SplitRegionsRequest;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.TransferLeaderRequest;
@@ -30,6 +34,7 @@ import io.quorate.proto.WhyResponse;
 import io.quorate.proto.WhyStoreRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -242,5 +247,36 @@ public final class AdminClient {
     return leaderCaller
         .request(method, request, OperatorsResponse::getError)
         .thenApply(OperatorsResponse::getOperatorsList);
+  }
+
+  /** Returns every setting of the cluster. */
+  public CompletableFuture<List<SettingStatus>> listSettings() {
+    return leaderCaller
+        .request(
+            PlacementAdminGrpc.getListSettingsMethod(),
+            envelope -> ListSettingsRequest.newBuilder().setEnvelope(envelope).build(),
+            SettingsResponse::getError)
+        .thenApply(SettingsResponse::getSettingsList);
+  }
+
+  /**
+   * Changes settings of the cluster at once, and returns all settings.
+   *
+   * @param set values in the form of {@link #listSettings}, by the names of their options
+   * @param unset names of those that return to the options of the placement drivers, or else to
+   *     their defaults
+   */
+  public CompletableFuture<List<SettingStatus>> changeSettings(
+      Map<String, String> set, List<String> unset) {
+    return leaderCaller
+        .request(
+            PlacementAdminGrpc.getChangeSettingsMethod(),
+            envelope -> ChangeSettingsRequest.newBuilder()
+                .setEnvelope(envelope)
+                .putAllSet(set)
+                .addAllUnset(unset)
+                .build(),
+            SettingsResponse::getError)
+        .thenApply(SettingsResponse::getSettingsList);
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.proto.AuthUser;
 import io.quorate.proto.ClusterCounters;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.ServerTable;
+import io.quorate.proto.SettingsRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,7 @@ import java.util.function.Consumer;
  *     {@code default}
  * @param servers the members of etcd's API
  * @param epoch changes with each recovery that loses data
+ * @param settings of the whole cluster; version 0 below feature level 16
  */
 public record ClusterImage(
     long clusterId,
@@ -56,7 +58,8 @@ public record ClusterImage(
     AuthImage auth,
     Namespaces namespaces,
     ServerTable servers,
-    Epoch epoch) {
+    Epoch epoch,
+    SettingsRecord settings) {
   /**
    * Cluster-wide revisions. None of them ever decreases.
    *
@@ -121,7 +124,8 @@ public record ClusterImage(
         auth,
         Namespaces.NONE,
         ServerTable.getDefaultInstance(),
-        Epoch.FIRST);
+        Epoch.FIRST,
+        SettingsRecord.getDefaultInstance());
   }
 
   /**
@@ -154,6 +158,9 @@ public record ClusterImage(
     if (featureLevel >= Protocol.LASTING_COPIES) {
       counters.setCopies(UnfinishedCopies.of(this));
     }
+    if (settings.getVersion() != 0) {
+      counters.setSettings(settings);
+    }
     return counters
         .setEpoch(epoch.identity())
         .setLastStoreId(lastStoreId)
@@ -173,6 +180,10 @@ public record ClusterImage(
 
   ClusterImage withServers(ServerTable next) {
     return changed(builder -> builder.servers = next);
+  }
+
+  ClusterImage withSettings(SettingsRecord next) {
+    return changed(builder -> builder.settings = next);
   }
 
   ClusterImage withNamespaces(Namespaces next) {
@@ -337,6 +348,7 @@ public record ClusterImage(
     private Namespaces namespaces = ClusterImage.this.namespaces;
     private ServerTable servers = ClusterImage.this.servers;
     private Epoch epoch = ClusterImage.this.epoch;
+    private SettingsRecord settings = ClusterImage.this.settings;
 
     ClusterImage finish() {
       return new ClusterImage(
@@ -353,7 +365,8 @@ public record ClusterImage(
           auth,
           namespaces,
           servers,
-          epoch);
+          epoch,
+          settings);
     }
   }
 

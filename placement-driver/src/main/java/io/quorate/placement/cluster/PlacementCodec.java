@@ -15,6 +15,7 @@ import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AuthRules;
 import io.quorate.proto.ClusterEpoch;
 import io.quorate.proto.ServerTable;
+import io.quorate.proto.SettingsRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -58,6 +59,7 @@ public final class PlacementCodec {
   private static final byte NAMESPACE = 17;
   private static final byte UPDATE_SERVERS = 18;
   private static final byte BEGIN_EPOCH = 19;
+  private static final byte UPDATE_SETTINGS = 20;
   private static final byte IMAGE = 100;
   private static final int CHECKSUM_BYTES = 4;
 
@@ -101,6 +103,8 @@ public final class PlacementCodec {
         });
       case RecordRevisionTime sample ->
         seal(REVISION_TIME, out -> HistoryCodec.write(out, sample.sample()));
+      case UpdateSettings update ->
+        seal(UPDATE_SETTINGS, out -> writeBytes(out, update.settings().toByteArray()));
       default -> encodeAdministration(record);
     };
   }
@@ -165,7 +169,8 @@ public final class PlacementCodec {
       writeFounding(out, image.founding());
       writePlanning(out, image.planning());
       HistoryCodec.write(out, image.history());
-      boolean epoch = !image.epoch().equals(Epoch.FIRST);
+      boolean settings = image.settings().getVersion() != 0;
+      boolean epoch = !image.epoch().equals(Epoch.FIRST) || settings;
       boolean servers = image.servers().getVersion() != 0 || epoch;
       boolean namespaces = servers || !image.namespaces().equals(Namespaces.NONE);
       boolean rebuilt = image.marks().termBase() != 0;
@@ -184,6 +189,9 @@ public final class PlacementCodec {
       }
       if (epoch) {
         writeEpoch(out, image.epoch());
+      }
+      if (settings) {
+        writeBytes(out, image.settings().toByteArray());
       }
     });
   }
@@ -246,6 +254,9 @@ public final class PlacementCodec {
           ? ServerTable.parseFrom(readBytes(in))
           : ServerTable.getDefaultInstance();
       Epoch epoch = in.available() > 0 ? readEpoch(in) : Epoch.FIRST;
+      SettingsRecord settings = in.available() > 0
+          ? SettingsRecord.parseFrom(readBytes(in))
+          : SettingsRecord.getDefaultInstance();
       requireEnd(in, type);
       return new ClusterImage(
           clusterId,
@@ -261,7 +272,8 @@ public final class PlacementCodec {
           auth,
           namespaces,
           servers,
-          epoch);
+          epoch,
+          settings);
     } catch (IOException e) {
       throw new CorruptDataException("the cluster image ends too early", e);
     }
@@ -287,6 +299,7 @@ public final class PlacementCodec {
       case DROP_BARRIER -> new DeleteGcBarrier(in.readUTF(), in.readLong());
       case CHANGE_AUTH -> new ChangeAuth(AdministerRequest.parseFrom(readBytes(in)));
       case UPDATE_SERVERS -> new UpdateServers(ServerTable.parseFrom(readBytes(in)));
+      case UPDATE_SETTINGS -> new UpdateSettings(SettingsRecord.parseFrom(readBytes(in)));
       case NAMESPACE -> NamespaceCodec.readRecord(in);
       case RESTORE_CLUSTER -> RestoreCodec.read(in);
       case BEGIN_EPOCH -> new BeginEpoch(in.readLong(), in.readLong(), in.readLong(), in.readInt());

@@ -13,6 +13,7 @@ public sealed interface PlacementRecord
         ExtendRevisions,
         UpdateRegions,
         UpdateServers,
+        UpdateSettings,
         ChangeStoreState,
         UpdateSchedulerOverrides,
         Compact,

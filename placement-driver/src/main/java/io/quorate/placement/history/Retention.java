@@ -23,6 +23,8 @@ public record Retention(Mode mode, long amount) {
 
   private static final Pattern TIME = Pattern.compile("(\\d{1,12})(ms|s|m|h|d)");
 
+  private static final String REVISIONS = "revisions";
+
   /** The default: one hour. */
   public static final Retention DEFAULT = new Retention(Mode.PERIODIC, 3_600_000);
 
@@ -70,6 +72,28 @@ public record Retention(Mode mode, long amount) {
       default -> 86_400_000;
     };
     return new Retention(Mode.PERIODIC, Math.multiplyExact(Long.parseLong(time.group(1)), unit));
+  }
+
+  /** Parses the result of {@link #text}, or a time as for the mode {@code periodic}. */
+  public static Retention parse(String text) {
+    return text.endsWith(REVISIONS)
+        ? parse("revision", text.substring(0, text.length() - REVISIONS.length()))
+        : parse("periodic", text);
+  }
+
+  /**
+   * Returns the mode and the amount in one word, such as {@code 1h}, {@code 1000revisions} or
+   * {@code 0}.
+   */
+  public String text() {
+    return switch (mode) {
+      case OFF -> "0";
+      case REVISION -> amount + REVISIONS;
+      case PERIODIC ->
+        amount % 3_600_000 == 0
+            ? amount / 3_600_000 + "h"
+            : amount % 1_000 == 0 ? amount / 1_000 + "s" : amount + "ms";
+    };
   }
 
   /**

@@ -7,21 +7,24 @@ import io.quorate.model.KeepAlive;
 import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.BootstrapPlan;
 import io.quorate.placement.history.HistoryLimits;
+import io.quorate.placement.history.Retention;
 import io.quorate.placement.load.LoadLimits;
 import io.quorate.placement.oracle.OracleLimits;
-import io.quorate.placement.registry.LivenessLimits;
 import io.quorate.placement.registry.RegistryLimits;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
+import io.quorate.placement.settings.Settings;
 import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.raft.storage.SpaceConfig;
 import io.quorate.raft.transport.TransportConfig;
 import io.quorate.trace.RequestTracer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Configuration of a PD process.
@@ -252,23 +255,28 @@ public record PlacementConfig(
     });
   }
 
-  /** Sets the scheduler settings, and the limits of the registry that depend on them. */
+  /** Sets the scheduler settings. */
   public PlacementConfig withSchedules(ScheduleConfig schedules) {
-    Duration down = schedules.time(Setting.MAX_STORE_DOWN_TIME);
-    Duration half = down.dividedBy(2);
-    Duration silent = registry.liveness().disconnectedAfter();
-    RegistryLimits effective = registry
-        .withLiveness(new LivenessLimits(half.compareTo(silent) < 0 ? half : silent, down))
-        .withStaleReplicaAge(schedules.time(Setting.STALE_REPLICA_AGE));
-    return with(builder -> {
-      builder.registry = effective;
-      builder.scheduleConfig = schedules;
-    });
+    return with(builder -> builder.scheduleConfig = schedules);
   }
 
-  /** Returns the number of replicas of each region, if there are enough stores. */
-  public int replicaCount() {
-    return scheduleConfig.count(Setting.MAX_REPLICAS);
+  /**
+   * Returns the settings of the cluster that this configuration sets. Each configuration has a
+   * number of replicas and a retention, so their defaults set nothing.
+   */
+  Map<String, String> options() {
+    Map<String, String> options = new HashMap<>();
+    Stream.of(Setting.values())
+        .filter(scheduleConfig::isGiven)
+        .forEach(setting -> options.put(setting.key(), scheduleConfig.text(setting)));
+    options.remove(Setting.MAX_REPLICAS.key(), Setting.MAX_REPLICAS.byDefault());
+    if (!history.retention().equals(Retention.DEFAULT)) {
+      options.put(Settings.RETENTION, history.retention().text());
+    }
+    if (history.usersMayCompact()) {
+      options.put(Settings.USERS_MAY_COMPACT, "true");
+    }
+    return options;
   }
 
   public PlacementConfig withTimings(Duration election, Duration ticks) {

@@ -2,6 +2,7 @@ package io.quorate.placement.node;
 
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
@@ -12,6 +13,7 @@ import io.quorate.placement.cluster.InitCluster;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.UpdateRegions;
+import io.quorate.placement.cluster.UpdateSettings;
 import io.quorate.placement.node.admin.HistoryHost;
 import io.quorate.placement.node.admin.LoadHost;
 import io.quorate.placement.node.admin.NamespaceHost;
@@ -21,12 +23,15 @@ import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.placement.node.member.Identity;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.placement.node.recovery.RecoveryHost;
+import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.SettingsRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -114,8 +119,15 @@ final class PlacementLoop implements AutoCloseable {
       // revisions.
       group.oracle().raise(image.marks().termBase());
     }
+    SettingsRecord settings = group.settings().record();
     if (!image.isFounded()) {
       foundIfPermitted();
+    } else if (image.featureLevel() >= Protocol.CLUSTER_SETTINGS
+        && (settings.getVersion() == 0 || !settings.equals(image.settings()))) {
+      propose(
+          new UpdateSettings(
+              settings.toBuilder().setVersion(settings.getVersion() + 1).build()),
+          _ -> LOG.info("settings recorded: values={}", new TreeMap<>(settings.getValuesMap())));
     } else if (!image.isBootstrapped()) {
       bootstrapIfEnough(image);
     } else {
@@ -154,11 +166,12 @@ final class PlacementLoop implements AutoCloseable {
     }
     // Read again: a store may have joined since the tick has read the image.
     Map<StoreId, StoreDescriptor> stores = group.image().stores();
-    List<String> labels = config.scheduleConfig().names(Setting.LOCATION_LABELS);
+    ScheduleConfig schedule = group.settings().current().schedule();
+    List<String> labels = schedule.names(Setting.LOCATION_LABELS);
     Bootstrap plan = BootstrapPlan.plan(
         config.splitKeys(),
         alive,
-        config.replicaCount(),
+        schedule.count(Setting.MAX_REPLICAS),
         image.lastId(),
         store -> labels.stream()
             .map(label -> Optional.ofNullable(stores.get(store))

@@ -23,6 +23,7 @@ import io.quorate.placement.node.admin.ScheduleLoop;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.group.RebuildHost;
+import io.quorate.placement.node.group.SettingsHost;
 import io.quorate.placement.node.member.FeatureLevelHost;
 import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.placement.node.member.HealthHost;
@@ -103,6 +104,7 @@ final class PlacementNodeAssembly {
   private final Deque<AutoCloseable> open;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final PlacementStateMachine machine = new PlacementStateMachine();
+  private final SettingsHost settings;
   private final PlacementPort port;
   private final MemberClient others;
   private final LongSupplier draw = draw();
@@ -117,6 +119,9 @@ final class PlacementNodeAssembly {
     this.config = config;
     this.parts = parts;
     this.open = open;
+    Map<String, String> options = config.options();
+    options.putAll(parts.options());
+    settings = new SettingsHost(options, parts.inherited(), machine::image);
     port = new PlacementPort(config, parts);
     others = new MemberClient(parts.channels());
   }
@@ -136,8 +141,7 @@ final class PlacementNodeAssembly {
     RebuildHost rebuild = new RebuildHost(!identity.identity().rebuild().isEmpty(), machine::image);
     PlacementGroup group = group(log, rebuild, addresses, metrics);
     HealthMeters.bind(metrics, group.registry(), space);
-    ScheduleHost schedules =
-        new ScheduleHost(group, config.scheduleConfig(), System::nanoTime, metrics);
+    ScheduleHost schedules = new ScheduleHost(group, System::nanoTime, metrics);
     group.registry().obey(schedules);
     HistoryHost history = history(group, metrics);
     RecoveryHost recovery =
@@ -151,8 +155,7 @@ final class PlacementNodeAssembly {
     MemberService members = memberService(group, addresses, disks, identity);
     HealthHost health = new HealthHost(
         config, group, members::members, addresses::restoreEpoch, history::silentArchives);
-    ScheduleLoop scheduling =
-        new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
+    ScheduleLoop scheduling = new ScheduleLoop(config.memberId(), schedules);
     PasswordHost passwords = new PasswordHost(config.memberId());
     open.push(passwords);
     List<BindableService> services = List.of(
@@ -200,12 +203,7 @@ final class PlacementNodeAssembly {
   private void startHandovers(PlacementNode node, PlacementGroup group, MemberDiskLoop disks) {
     disks.start(node::leaveLeadershipTo);
     open.push(new UnreachableLeaderLoop(group, disks, node::moveLeadershipTo));
-    config
-        .scheduleConfig()
-        .preferredZones()
-        .ofCluster()
-        .ifPresent(zone ->
-            open.push(new PreferredZoneLoop(group, zone, disks::disks, node::moveLeadershipTo)));
+    open.push(new PreferredZoneLoop(group, disks::disks, node::moveLeadershipTo));
   }
 
   private MemberService memberService(
@@ -224,7 +222,6 @@ final class PlacementNodeAssembly {
       ScheduleLoop scheduling) {
     ServerService servers = new ServerService(group, members, health, scheduling::wake);
     open.push(servers);
-    servers.passOn(InheritedSettings.of(config, parts));
     schedules.retireOnly(servers::mayRetire);
     return servers;
   }
@@ -284,7 +281,7 @@ final class PlacementNodeAssembly {
       FeatureLevelHost levels,
       PasswordHost passwords) {
     return new RecoveryService(
-        group, recovery, levels, config.registry().liveness().disconnectedAfter(), hash(passwords));
+        group, recovery, levels, group.registry().disconnectedAfter(), hash(passwords));
   }
 
   private HistoryHost history(PlacementGroup group, PlacementMetrics metrics) {
@@ -300,7 +297,7 @@ final class PlacementNodeAssembly {
   }
 
   private NamespaceHost namespaces(PlacementGroup group) {
-    return new NamespaceHost(group, parts.backendQuota(), parts.metrics(), System::nanoTime);
+    return new NamespaceHost(group, parts.metrics(), System::nanoTime);
   }
 
   private MemberDiskLoop openDiskLoop(
@@ -315,7 +312,8 @@ final class PlacementNodeAssembly {
         addresses,
         log::membership,
         () -> identity.identity().joining(),
-        host);
+        host,
+        settings);
     open.push(disks);
     return disks;
   }
@@ -445,9 +443,10 @@ final class PlacementNodeAssembly {
             rebuild::image,
             () -> PlacementErrors.notLeader(leader.get()),
             System::nanoTime,
-            config.registry(),
+            () -> config.registry().following(settings.current().schedule()),
             metrics),
         rebuild,
+        settings,
         () -> addresses.describe(log.membership()));
     metrics.cluster(
         () -> machine.image().stores().size(),
@@ -485,7 +484,7 @@ final class PlacementNodeAssembly {
     List<ServerServiceDefinition> all = Stream.concat(
             services.stream(),
             Stream.of(
-                new AuthService(group, parts.key(), passwords, parts.tokenTtl()),
+                new AuthService(group, parts.key(), passwords),
                 new NamespaceService(group, hash(passwords))))
         .map(service -> ServerInterceptors.interceptForward(service, interceptors))
         .map(service -> ParseGuard.of(service, PlacementAuthInterceptor::isForPeers))
@@ -506,7 +505,7 @@ final class PlacementNodeAssembly {
     }
     all.add(new PlacementAuthInterceptor(
         parts.key().isPresent(),
-        config.history().usersMayCompact(),
+        () -> settings.current().usersMayCompact(),
         group::image,
         group.oracle()::isLeading));
     all.add(new AuditInterceptor(AUDIT::info));

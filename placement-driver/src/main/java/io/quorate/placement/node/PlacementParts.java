@@ -17,6 +17,7 @@ import io.quorate.placement.node.security.PeerNameInterceptor;
 import io.quorate.raft.transport.ChannelFactory;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -34,9 +35,8 @@ import org.slf4j.LoggerFactory;
  *     not
  * @param certificates whether a caller without a token is identified by the name in its
  *     certificate; use it only if client certificates are required
- * @param tokenTtl how long a user's token stays valid after its last use; 1 s to 365 days
- * @param backendQuota quota of the namespace {@code default} in bytes, unless an operator has set
- *     one; 0: none
+ * @param options the settings of the cluster that the process was given, by name
+ * @param inherited those that its server has from a leader of release 0.9
  * @hidden
  */
 @Internal
@@ -46,43 +46,10 @@ public record PlacementParts(
     MeterRegistry metrics,
     Optional<ClusterKey> key,
     boolean certificates,
-    Duration tokenTtl,
-    long backendQuota) {
+    Map<String, String> options,
+    Map<String, String> inherited) {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementParts.class);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
-
-  /** Default of etcd's {@code --auth-token-ttl}. */
-  public static final Duration TOKEN_TTL = Duration.ofMinutes(5);
-
-  private static final Duration TOKEN_TTL_MAX = Duration.ofDays(365);
-
-  public PlacementParts {
-    if (tokenTtl.toSeconds() < 1 || tokenTtl.compareTo(TOKEN_TTL_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "--auth-token-ttl must be 1 s to 365 days, not " + tokenTtl.toMillis() + " ms");
-    }
-  }
-
-  /** Creates parts without a quota. */
-  public PlacementParts(
-      ServerFactory servers,
-      ChannelFactory channels,
-      MeterRegistry metrics,
-      Optional<ClusterKey> key,
-      boolean certificates,
-      Duration tokenTtl) {
-    this(servers, channels, metrics, key, certificates, tokenTtl, 0);
-  }
-
-  /** Creates parts with etcd's default lifetime of tokens. */
-  public PlacementParts(
-      ServerFactory servers,
-      ChannelFactory channels,
-      MeterRegistry metrics,
-      Optional<ClusterKey> key,
-      boolean certificates) {
-    this(servers, channels, metrics, key, certificates, TOKEN_TTL);
-  }
 
   /** Returns a copy with this setting of {@code certificates}. */
   public PlacementParts withCertificates(boolean naming) {
@@ -97,14 +64,14 @@ public record PlacementParts(
     return with(builder -> builder.channels = toMembers);
   }
 
-  /** Returns a copy with this lifetime of users' tokens. */
-  public PlacementParts withTokenTtl(Duration ttl) {
-    return with(builder -> builder.tokenTtl = ttl);
+  /** Returns a copy with these settings of the cluster. */
+  public PlacementParts withOptions(Map<String, String> given) {
+    return with(builder -> builder.options = Map.copyOf(given));
   }
 
-  /** Returns a copy with this quota of {@code default}. */
-  public PlacementParts withBackendQuota(long bytes) {
-    return with(builder -> builder.backendQuota = bytes);
+  /** Returns a copy with these settings from a leader of release 0.9. */
+  public PlacementParts withInherited(Map<String, String> settings) {
+    return with(builder -> builder.inherited = Map.copyOf(settings));
   }
 
   /**
@@ -172,7 +139,9 @@ public record PlacementParts(
             .build(),
         metrics,
         key,
-        /* certificates= */ false);
+        /* certificates= */ false,
+        Map.of(),
+        Map.of());
   }
 
   private PlacementParts with(Consumer<Builder> change) {
@@ -188,12 +157,11 @@ public record PlacementParts(
     private MeterRegistry metrics = PlacementParts.this.metrics;
     private Optional<ClusterKey> key = PlacementParts.this.key;
     private boolean certificates = PlacementParts.this.certificates;
-    private Duration tokenTtl = PlacementParts.this.tokenTtl;
-    private long backendQuota = PlacementParts.this.backendQuota;
+    private Map<String, String> options = PlacementParts.this.options;
+    private Map<String, String> inherited = PlacementParts.this.inherited;
 
     PlacementParts build() {
-      return new PlacementParts(
-          servers, channels, metrics, key, certificates, tokenTtl, backendQuota);
+      return new PlacementParts(servers, channels, metrics, key, certificates, options, inherited);
     }
   }
 }

@@ -10,11 +10,13 @@ import io.quorate.proto.ClosedCopies;
 import io.quorate.proto.ClusterCounters;
 import io.quorate.proto.ClusterEpoch;
 import io.quorate.proto.InboundCopy;
+import io.quorate.proto.SettingsRecord;
 import io.quorate.proto.StoreStats;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -46,7 +48,7 @@ public record RebuildCounters(List<StoreStats> stores, List<KeyRange> ranges) {
     Map<Integer, InboundCopy> closed = closed();
     return new RestoreCluster(
         record.clusterId(),
-        closed.isEmpty() ? Protocol.CLUSTER_EPOCHS : Protocol.LASTING_COPIES,
+        settings().isPresent() ? Protocol.CLUSTER_SETTINGS : Protocol.LASTING_COPIES,
         Math.max(
             record.lastStoreId(), greatest(ClusterCounters::getLastStoreId) + SkippedIds.STORES),
         Math.max(
@@ -58,6 +60,14 @@ public record RebuildCounters(List<StoreStats> stores, List<KeyRange> ranges) {
         namespacesUpTo(last),
         new Epoch(epoch, 0, 0, holes ? SkippedIds.lastNamespace(assigned, random) : assigned),
         closed);
+  }
+
+  /** Returns the newest settings of the cluster that a store has kept. */
+  public Optional<SettingsRecord> settings() {
+    return counters()
+        .filter(ClusterCounters::hasSettings)
+        .map(ClusterCounters::getSettings)
+        .max(Comparator.comparingLong(SettingsRecord::getVersion));
   }
 
   /** A store that was down has missed the start or the end of a copy, so the newest one decides. */

@@ -50,7 +50,7 @@ public final class RegistryHost {
   private final Supplier<ClusterImage> image;
   private final Supplier<PlacementError> notLeader;
   private final LongSupplier nanoTime;
-  private final RegistryLimits limits;
+  private final Supplier<RegistryLimits> limits;
   private final PlacementMetrics metrics;
 
   @GuardedBy("this")
@@ -92,14 +92,14 @@ public final class RegistryHost {
       Supplier<ClusterImage> image,
       Supplier<PlacementError> notLeader,
       LongSupplier nanoTime,
-      RegistryLimits limits,
+      Supplier<RegistryLimits> limits,
       PlacementMetrics metrics) {
     this.image = image;
     this.notLeader = notLeader;
     this.nanoTime = nanoTime;
     this.limits = limits;
     this.metrics = metrics;
-    this.watchers = new RegionWatchers(image, limits);
+    this.watchers = new RegionWatchers(image, limits.get());
   }
 
   /** Sets the source of commands. */
@@ -113,7 +113,7 @@ public final class RegistryHost {
     }
     term = newTerm;
     heartbeatTracker = new HeartbeatTracker(
-        image.get(), nanoTime.getAsLong(), limits.vacancyPatience().toNanos());
+        image.get(), nanoTime.getAsLong(), limits.get().vacancyPatience().toNanos());
     storesReported = image.get().stores();
     unrecorded.clear();
     liveness.clear();
@@ -292,7 +292,7 @@ public final class RegistryHost {
     }
     if (heartbeatTracker != null && heartbeatTracker.stores().hasReported(store)) {
       for (BootstrapRegion missing :
-          heartbeatTracker.stores().missing(now, store, limits.ordersMax())) {
+          heartbeatTracker.stores().missing(now, store, limits.get().ordersMax())) {
         response.addOrders(PlacementCommand.newBuilder()
             .setCreate(PlacementCommand.CreateRegion.newBuilder()
                 .setRegion(Wire.region(missing.descriptor()))
@@ -309,9 +309,9 @@ public final class RegistryHost {
 
   private void addDestroyOrders(
       HeartbeatTracker open, StoreId store, HeartbeatResponse.Builder response) {
-    long age = limits.staleReplicaAge().toNanos();
+    long age = limits.get().staleReplicaAge().toNanos();
     for (HeartbeatTracker.Stale stale :
-        open.stale(store, age, limits.ordersMax(), nanoTime.getAsLong())) {
+        open.stale(store, age, limits.get().ordersMax(), nanoTime.getAsLong())) {
       if (!source.isExpected(stale.region(), store)) {
         PlacementCommand.DestroyReplica.Builder destroy =
             PlacementCommand.DestroyReplica.newBuilder()
@@ -365,7 +365,10 @@ public final class RegistryHost {
    */
   public synchronized boolean isSilent(StoreId store) {
     return heartbeatTracker != null
-        && limits.liveness().judge(heartbeatTracker.stores().silence(store, nanoTime.getAsLong()))
+        && limits
+                .get()
+                .liveness()
+                .judge(heartbeatTracker.stores().silence(store, nanoTime.getAsLong()))
             != StoreDescriptor.State.UP;
   }
 
@@ -399,7 +402,8 @@ public final class RegistryHost {
    * leader.
    */
   public synchronized LookupRegionsResponse lookup(KeyRange range, int limit) {
-    int max = limit <= 0 ? limits.lookupMax() : Math.min(limit, limits.lookupMax());
+    int max =
+        limit <= 0 ? limits.get().lookupMax() : Math.min(limit, limits.get().lookupMax());
     HeartbeatTracker open = heartbeatTracker;
     if (open == null) {
       return LookupRegionsResponse.newBuilder().setError(notLeader.get()).build();
@@ -418,7 +422,7 @@ public final class RegistryHost {
   }
 
   private ClusterLiveness health(HeartbeatTracker open) {
-    return new ClusterLiveness(open, image.get(), limits.liveness(), nanoTime.getAsLong());
+    return new ClusterLiveness(open, image.get(), limits.get().liveness(), nanoTime.getAsLong());
   }
 
   /**
@@ -476,7 +480,9 @@ public final class RegistryHost {
   public synchronized List<StoreId> alive() {
     return heartbeatTracker == null
         ? List.of()
-        : heartbeatTracker.stores().alive(image.get(), limits.liveness(), nanoTime.getAsLong());
+        : heartbeatTracker
+            .stores()
+            .alive(image.get(), limits.get().liveness(), nanoTime.getAsLong());
   }
 
   /**
@@ -503,7 +509,7 @@ public final class RegistryHost {
     long now = nanoTime.getAsLong();
     for (StoreDescriptor store : image.get().stores().values()) {
       Duration silence = open.stores().silence(store.id(), now);
-      StoreDescriptor.State state = limits.liveness().judge(store.state(), silence);
+      StoreDescriptor.State state = limits.get().liveness().judge(store.state(), silence);
       StoreDescriptor.State before = liveness.put(store.id(), state);
       if (before != null && before != state) {
         LOG.info(
@@ -514,5 +520,10 @@ public final class RegistryHost {
             before);
       }
     }
+  }
+
+  /** Returns the time without heartbeats after which a store counts as unavailable. */
+  public Duration disconnectedAfter() {
+    return limits.get().liveness().disconnectedAfter();
   }
 }

@@ -91,7 +91,7 @@ public final class OperatorController {
 
   private record Sent(StoreId store, int step, long version, long atNanos) {}
 
-  private final ScheduleConfig scheduleConfig;
+  private ScheduleConfig scheduleConfig;
   private final StoreQuota quota;
   private final LeaderRamp ramp = new LeaderRamp();
   private final CopyTracker copies = new CopyTracker();
@@ -491,5 +491,11 @@ public final class OperatorController {
    */
   public List<Progress> ended(int max) {
     return ended.stream().limit(max).toList();
+  }
+
+  /** Applies changed settings, also to the running operators. */
+  public void configure(ScheduleConfig changed) {
+    scheduleConfig = changed;
+    quota.configure(changed);
   }
 }

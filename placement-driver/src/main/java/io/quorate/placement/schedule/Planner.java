@@ -38,7 +38,7 @@ public final class Planner {
       if (!paused.contains(rule.name())) {
         List<Operator> more = rule.plan(now, scheduleConfig);
         planned.addAll(more);
-        now = now.with(more);
+        now = rule.claim(now.with(more));
       }
     }
     return planned;

@@ -2,9 +2,15 @@ package io.quorate.placement.schedule;
 
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
+import io.quorate.model.RangeSet;
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionId;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Distributes the leaders and replicas of a key range evenly over the stores, regardless of their
@@ -63,6 +69,25 @@ public final class Scatter implements Scheduler {
     return SchedulingDecision.nothing("it is in no range that is being scattered");
   }
 
+  /** Balancing by bytes or by load would undo the even numbers. */
+  @Override
+  public ClusterView claim(ClusterView view) {
+    if (ranges.isEmpty()) {
+      return view;
+    }
+    RangeSet scattered = RangeSet.of(ranges);
+    Map<RegionId, String> resting = new HashMap<>(view.busy().resting());
+    for (int i = 0; i < view.regionCount(); i++) {
+      RegionDescriptor region = view.region(i).descriptor();
+      if (scattered.overlaps(region.range())) {
+        resting.put(region.id(), "its range is being scattered");
+      }
+    }
+    return view.with(
+        view.storesCopy(),
+        new ClusterView.Busy(view.busy().running(), resting, view.busy().abandoned()));
+  }
+
   /** The regions of one range, counted per store. */
   private static final class Group {
     private final SchedulingPlan schedulingPlan;
@@ -100,19 +125,23 @@ public final class Scatter implements Scheduler {
       Operator running =
           schedulingPlan.view().busy().running().get(region.descriptor().id());
       if (running != null) {
-        shift(running);
+        shift(running, region);
       }
     }
 
-    private void shift(Operator operator) {
+    /** Counts the steps that the region does not show yet. */
+    private void shift(Operator operator, RegionInfo now) {
+      int leader = schedulingPlan.leader(now);
       for (Step step : operator.steps()) {
-        if (step instanceof Step.AddLearner add) {
+        if (step instanceof Step.AddLearner add
+            && now.descriptor().peerOn(add.store()).isEmpty()) {
           shift(replicas, schedulingPlan.view().indexOf(add.store()), 1);
-        } else if (step instanceof Step.Remove remove) {
+        } else if (step instanceof Step.Remove remove && !step.isDone(now)) {
           shift(replicas, schedulingPlan.view().indexOf(remove.peer().store()), -1);
         } else if (step instanceof Step.TransferLeader transfer) {
-          shift(leaders, schedulingPlan.view().indexOf(transfer.from()), -1);
-          shift(leaders, schedulingPlan.view().indexOf(transfer.to()), 1);
+          shift(leaders, leader, -1);
+          leader = schedulingPlan.view().indexOf(transfer.to());
+          shift(leaders, leader, 1);
         }
       }
     }
@@ -125,7 +154,7 @@ public final class Scatter implements Scheduler {
 
     void add(Operator operator) {
       schedulingPlan.add(operator);
-      shift(operator);
+      shift(operator, operator.region());
     }
 
     SchedulingDecision evaluate(RegionInfo region) {
@@ -142,7 +171,7 @@ public final class Scatter implements Scheduler {
     }
 
     private SchedulingDecision move(RegionInfo region) {
-      for (Peer peer : region.descriptor().peers()) {
+      for (Peer peer : fullestFirst(region)) {
         int source = schedulingPlan.view().indexOf(peer.store());
         int[] others = schedulingPlan.storesOf(region, peer);
         int best = -1;
@@ -165,6 +194,15 @@ public final class Scatter implements Scheduler {
         }
       }
       return SchedulingDecision.nothing("its range is spread evenly");
+    }
+
+    private List<Peer> fullestFirst(RegionInfo region) {
+      return region.descriptor().peers().stream()
+          .sorted(Comparator.comparingInt(peer -> {
+            int store = schedulingPlan.view().indexOf(peer.store());
+            return store < 0 ? 0 : -replicas[store];
+          }))
+          .toList();
     }
 
     private SchedulingDecision transfer(RegionInfo region, int leader) {

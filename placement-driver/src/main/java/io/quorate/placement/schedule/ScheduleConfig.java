@@ -176,12 +176,14 @@ public final class ScheduleConfig {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof ScheduleConfig scheduleConfig && scheduleConfig.texts.equals(texts);
+    return other instanceof ScheduleConfig scheduleConfig
+        && scheduleConfig.numbers.equals(numbers)
+        && scheduleConfig.names.equals(names);
   }
 
   @Override
   public int hashCode() {
-    return texts.hashCode();
+    return Objects.hash(numbers, names);
   }
 
   @Override

@@ -21,4 +21,12 @@ public interface Scheduler {
 
   /** Returns the decision for one region, from the same code as {@link #plan}. */
   SchedulingDecision judge(ClusterView view, ScheduleConfig scheduleConfig, RegionInfo region);
+
+  /**
+   * Returns the view for the less urgent schedulers. They leave the regions alone that this one
+   * places by its own goal.
+   */
+  default ClusterView claim(ClusterView view) {
+    return view;
+  }
 }

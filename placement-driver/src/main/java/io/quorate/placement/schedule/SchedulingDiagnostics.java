@@ -34,8 +34,10 @@ public final class SchedulingDiagnostics {
       lines.add("in progress: " + running);
       return lines;
     }
+    ClusterView left = view;
     for (Scheduler rule : rules) {
-      SchedulingDecision schedulingDecision = rule.judge(view, scheduleConfig, region);
+      SchedulingDecision schedulingDecision = rule.judge(left, scheduleConfig, region);
+      left = paused.contains(rule.name()) ? left : rule.claim(left);
       String what = schedulingDecision instanceof SchedulingDecision.Planned planned
           ? "plans " + planned.operator().steps() + ": " + why(view, schedulingDecision)
           : "nothing: " + schedulingDecision.why();

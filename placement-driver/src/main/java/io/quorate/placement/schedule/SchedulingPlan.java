@@ -42,6 +42,7 @@ final class SchedulingPlan {
 
   private @Nullable Isolation isolation;
   private @Nullable Set<Bytes> mergeBorders;
+  private @Nullable Set<StoreId> moving;
 
   SchedulingPlan(ClusterView view) {
     this.view = view;
@@ -88,6 +89,7 @@ final class SchedulingPlan {
     count(operator, operators(operator.kind()));
     planned.add(operator);
     taken.add(operator.id());
+    moving = null;
     influence(operator, operator.region(), /* admitted= */ false);
   }
 
@@ -116,10 +118,39 @@ final class SchedulingPlan {
   /** Returns whether the region's leader can copy it to the store now. */
   boolean hasSlots(Operator.Kind kind, RegionInfo region, int to) {
     int from = leader(region);
+    if (kind != Operator.Kind.REPLICA && waitsForSaturatedStore(region)) {
+      return false;
+    }
     return CopySlots.neededBy(region) == 0
         || (from >= 0
             && stores[from].quota().slots().maySend(kind)
             && stores[to].quota().slots().mayReceive(kind));
+  }
+
+  /**
+   * A move costs each store of its region a change of members, and often an election, however small
+   * the region is. So a saturated store takes part in one move at a time, except for repairs.
+   */
+  private boolean waitsForSaturatedStore(RegionInfo region) {
+    return region.descriptor().peers().stream().map(Peer::store).anyMatch(store -> {
+      int index = view.indexOf(store);
+      return index >= 0
+          && stores[index].saturation().isSaturated()
+          && !stores[index].quota().slots().equals(CopySlots.UNLIMITED)
+          && moving().contains(store);
+    });
+  }
+
+  /** Returns the stores of the regions that an operator copies. */
+  private Set<StoreId> moving() {
+    if (moving == null) {
+      moving = Stream.concat(view.busy().running().values().stream(), planned.stream())
+          .filter(operator -> !operator.copiesFrom(0).isEmpty())
+          .flatMap(operator -> operator.region().descriptor().peers().stream())
+          .map(Peer::store)
+          .collect(Collectors.toSet());
+    }
+    return moving;
   }
 
   private int[] operators(Operator.Kind kind) {

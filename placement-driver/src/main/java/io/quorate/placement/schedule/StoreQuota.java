@@ -14,12 +14,16 @@ final class StoreQuota {
   /** Capacity of a bucket in seconds of its rate, at least one replica. */
   private static final double BURST_SECONDS = 10;
 
-  private final ScheduleConfig scheduleConfig;
+  private ScheduleConfig scheduleConfig;
   private final Map<StoreId, TokenBucket> add = new HashMap<>();
   private final Map<StoreId, TokenBucket> remove = new HashMap<>();
 
   StoreQuota(ScheduleConfig scheduleConfig) {
     this.scheduleConfig = scheduleConfig;
+  }
+
+  void configure(ScheduleConfig changed) {
+    scheduleConfig = changed;
   }
 
   StoreView.Quota left(StoreId store, long nowNanos) {

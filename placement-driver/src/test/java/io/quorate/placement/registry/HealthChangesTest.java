@@ -60,7 +60,7 @@ class HealthChangesTest {
       () -> image,
       PlacementError::getDefaultInstance,
       () -> now,
-      RegistryLimits.defaults()
+      () -> RegistryLimits.defaults()
           .withLiveness(new LivenessLimits(Duration.ofSeconds(10), Duration.ofSeconds(60))),
       new PlacementMetrics(new SimpleMeterRegistry()));
   private final SimSink<HeartbeatResponse> sink = new SimSink<>();

@@ -44,7 +44,7 @@ class RegistryHostTest {
       () -> image,
       () -> NOT_LEADER,
       () -> now,
-      RegistryLimits.defaults()
+      () -> RegistryLimits.defaults()
           .withLiveness(new LivenessLimits(Duration.ofSeconds(10), Duration.ofSeconds(60))),
       new PlacementMetrics(new SimpleMeterRegistry()));
 

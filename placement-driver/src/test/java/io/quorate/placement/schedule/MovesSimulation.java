@@ -3,6 +3,7 @@ package io.quorate.placement.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.RegionId;
@@ -37,6 +38,7 @@ class MovesSimulation {
   private final NewStores newStores = new NewStores();
   private ScheduleConfig config = ScheduleConfig.defaults().with(Setting.ENABLE_MERGE, "false");
   private OperatorController controller = new OperatorController(config);
+  private List<KeyRange> scattered = List.of();
   private long bandwidth = 40 * MIB;
   private long nextReplica = 1_000_000;
 
@@ -92,6 +94,43 @@ class MovesSimulation {
     assertThat(estimate)
         .as("more than one round plans")
         .isCloseTo(sentBytes, Percentage.withPercentage(5));
+  }
+
+  @Seeds(20)
+  void scatteringEndsWithinTwiceTheFewestMoves(long seed) {
+    Random random = new Random(seed);
+    int stores = 4 + random.nextInt(5);
+    int regions = 3 + random.nextInt(30);
+    bandwidth = 4 * MIB;
+    create(stores, 3, regions, () -> random.nextInt(3) == 0 ? random.nextInt(60) * MIB : 0);
+    scattered = List.of(KeyRange.ALL);
+
+    runUntilRest();
+
+    int most = Math.ceilDiv(3 * regions, stores);
+    assertThat(cluster.view().stores())
+        .allMatch(
+            store -> store.tally().replicas() <= most && store.tally().replicas() >= most - 1);
+    assertThat(receivers()).hasSizeLessThanOrEqualTo(2 * 3 * (regions - most));
+  }
+
+  @Seeds(20)
+  void aDrainAndFurtherReplicasEndWithinTwiceTheFewestMoves(long seed) {
+    Random random = new Random(seed);
+    int regions = 10 + random.nextInt(30);
+    create(7, 7, regions, () -> (1 + random.nextInt(200)) * MIB);
+    runUntilRest();
+    started.clear();
+    int held = cluster.view().store(new StoreId(1)).orElseThrow().tally().replicas();
+
+    cluster.change(1, State.DRAINING, State.UP);
+    runUntilRest();
+    assertThat(receivers()).hasSizeBetween(held, 2 * held);
+
+    started.clear();
+    config = config.with(Setting.MAX_REPLICAS, "5");
+    runUntilRest();
+    assertThat(receivers()).hasSizeBetween(2 * regions, 4 * regions);
   }
 
   @Test
@@ -253,7 +292,7 @@ class MovesSimulation {
   }
 
   private List<Operator> plan(ClusterView view) {
-    return Planner.plan(view, config, Planner.rules(List.of()), Set.of());
+    return Planner.plan(view, config, Planner.rules(scattered), Set.of());
   }
 
   private ClusterView view() {

@@ -49,7 +49,7 @@ final class SimPlacementLeader {
         () -> image,
         PlacementError::getDefaultInstance,
         clock,
-        RegistryLimits.defaults(),
+        RegistryLimits::defaults,
         new PlacementMetrics(new SimpleMeterRegistry()));
     registry.onLeading(1);
   }

@@ -21,6 +21,7 @@ import io.quorate.placement.schedule.ClusterView;
 import io.quorate.placement.schedule.Operator;
 import io.quorate.placement.schedule.OperatorController;
 import io.quorate.proto.CancelOperatorRequest;
+import io.quorate.proto.ChangeSettingsRequest;
 import io.quorate.proto.ChangeStoreRequest;
 import io.quorate.proto.ChangeStoreResponse;
 import io.quorate.proto.CheckRegionsRequest;
@@ -28,6 +29,7 @@ import io.quorate.proto.CheckRegionsResponse;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.ListOperatorsRequest;
 import io.quorate.proto.ListSchedulersRequest;
+import io.quorate.proto.ListSettingsRequest;
 import io.quorate.proto.MergeRegionsRequest;
 import io.quorate.proto.MovePeerRequest;
 import io.quorate.proto.OperatorStatus;
@@ -38,6 +40,7 @@ import io.quorate.proto.PlacementCommand;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ResumeSchedulerRequest;
 import io.quorate.proto.SchedulersResponse;
+import io.quorate.proto.SettingsResponse;
 import io.quorate.proto.SplitRegionsRequest;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.TransferLeaderRequest;
@@ -64,6 +67,7 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
   private final PlacementGroup group;
   private final ScheduleHost schedules;
   private final SchedulerRequests schedulers;
+  private final SettingsRequests settings;
 
   /** @param elections explains why a region has no leader; without lines if it has one */
   public AdminService(
@@ -73,6 +77,7 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
     this.group = group;
     this.schedules = schedules;
     this.schedulers = new SchedulerRequests(group, schedules, elections, this::refusal);
+    this.settings = new SettingsRequests(group, this::refusal);
   }
 
   private Optional<PlacementError> refusal(Envelope envelope) {
@@ -311,7 +316,11 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
     StoreDescriptor.State up = StoreDescriptor.State.UP;
     StoreId store = new StoreId(request.getStoreId());
     ChangeStoreState change = switch (request.getChange()) {
-      case DRAIN -> new ChangeStoreState(store, up, StoreDescriptor.State.DRAINING);
+      case DRAIN ->
+        new ChangeStoreState(
+            store,
+            up,
+            isRetired(store) ? StoreDescriptor.State.RETIRED : StoreDescriptor.State.DRAINING);
       case UNDO_DRAIN -> new ChangeStoreState(store, StoreDescriptor.State.DRAINING, up);
       case MAINTENANCE_ON -> new ChangeStoreState(store, up, StoreDescriptor.State.MAINTENANCE);
       case MAINTENANCE_OFF -> new ChangeStoreState(store, StoreDescriptor.State.MAINTENANCE, up);
@@ -407,5 +416,21 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
   @Override
   public void whyStore(WhyStoreRequest request, StreamObserver<WhyResponse> out) {
     schedulers.whyStore(request, out);
+  }
+
+  @Override
+  public void listSettings(ListSettingsRequest request, StreamObserver<SettingsResponse> out) {
+    settings.list(request, out);
+  }
+
+  @Override
+  public void changeSettings(ChangeSettingsRequest request, StreamObserver<SettingsResponse> out) {
+    settings.change(request, out);
+  }
+
+  /** A repeated drain of such a store changes nothing, and succeeds. */
+  private boolean isRetired(StoreId store) {
+    StoreDescriptor known = group.image().stores().get(store);
+    return known != null && known.state() == StoreDescriptor.State.RETIRED;
   }
 }

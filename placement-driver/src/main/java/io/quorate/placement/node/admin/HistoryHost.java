@@ -16,6 +16,7 @@ import io.quorate.placement.cluster.RecordRevisionTime;
 import io.quorate.placement.cluster.RenewGcBarrier;
 import io.quorate.placement.history.GcBarrier;
 import io.quorate.placement.history.HistoryLimits;
+import io.quorate.placement.history.Retention;
 import io.quorate.placement.history.RetentionTracker;
 import io.quorate.placement.history.TimeMap;
 import io.quorate.placement.node.group.PlacementGroup;
@@ -48,7 +49,11 @@ public final class HistoryHost {
   private final PlacementGroup group;
   private final RepeatedFailureLog failedProposals =
       new RepeatedFailureLog("history command failed", LOG::info);
-  private final HistoryLimits limits;
+  private final HistoryLimits configured;
+
+  @GuardedBy("this")
+  private HistoryLimits limits;
+
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
 
@@ -67,6 +72,7 @@ public final class HistoryHost {
   public HistoryHost(
       PlacementGroup group, HistoryLimits limits, LongSupplier nanoTime, LongSupplier wallMillis) {
     this.group = group;
+    this.configured = limits;
     this.limits = limits;
     this.namespaces = new NamespaceRetention(limits, info -> hasVersions(group, info));
     this.nanoTime = nanoTime;
@@ -74,13 +80,20 @@ public final class HistoryHost {
   }
 
   HistoryLimits limits(int namespace) {
+    HistoryLimits now = ofCluster();
     return group
         .image()
         .namespaces()
         .table()
         .find(namespace)
-        .map(info -> NamespaceRetention.limits(info, limits))
-        .orElse(limits);
+        .map(info -> NamespaceRetention.limits(info, now))
+        .orElse(now);
+  }
+
+  /** The configured intervals suit only the configured retention. */
+  private HistoryLimits ofCluster() {
+    Retention retention = group.settings().current().retention();
+    return retention.equals(configured.retention()) ? configured : HistoryLimits.of(retention);
   }
 
   /** Proposes the next due change. Called periodically on the leader. */
@@ -94,7 +107,9 @@ public final class HistoryHost {
     ClusterImage image = group.image();
     long now = nanoTime.getAsLong();
     RetentionTracker works = retentionTracker;
-    if (works == null || term != leading) {
+    HistoryLimits wanted = ofCluster();
+    if (works == null || term != leading || !limits.equals(wanted)) {
+      limits = wanted;
       works = new RetentionTracker(limits, image.history(), revision.getAsLong(), now);
       retentionTracker = works;
       term = leading;

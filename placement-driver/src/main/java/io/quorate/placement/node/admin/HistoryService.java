@@ -203,7 +203,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
         request.getElapsed() ? List.of() : history.ages(image.marks().compacted());
     ShowHistoryResponse.Builder response = ShowHistoryResponse.newBuilder()
         .setCompacted(image.marks().compacted())
-        .setUsersMayCompact(config.history().usersMayCompact())
+        .setUsersMayCompact(group.settings().current().usersMayCompact())
         .setFloor(image.floor())
         .setCopy(group.image().namespaces().table().copy(namespace))
         .setRevision(revision.getAsLong())

@@ -37,7 +37,6 @@ public final class NamespaceHost {
   private static final int IDENTITIES_PER_CHECK = 4;
 
   private final PlacementGroup group;
-  private final long backendQuota;
   private final NamespaceMeters meters;
   private final LongSupplier nanoTime;
   private final Set<Integer> proposing = ConcurrentHashMap.newKeySet();
@@ -56,11 +55,8 @@ public final class NamespaceHost {
 
   private long announced;
 
-  /** @param backendQuota quota of {@code default} unless an operator has set one; 0: none */
-  public NamespaceHost(
-      PlacementGroup group, long backendQuota, MeterRegistry registry, LongSupplier nanoTime) {
+  public NamespaceHost(PlacementGroup group, MeterRegistry registry, LongSupplier nanoTime) {
     this.group = group;
-    this.backendQuota = backendQuota;
     this.meters = new NamespaceMeters(registry);
     Gauge.builder("quorate.pd.auth.memory.bytes", () -> group.image().authHeapBytes())
         .description("heap that the users and roles of all namespaces take in a server")
@@ -87,7 +83,7 @@ public final class NamespaceHost {
     }
     long now = nanoTime.getAsLong();
     boolean used =
-        table.version() > 0 || (backendQuota > 0 && image.featureLevel() >= Protocol.NAMESPACES);
+        table.version() > 0 || (backendQuota() > 0 && image.featureLevel() >= Protocol.NAMESPACES);
     if (used && now - checkedNanos >= CHECK_NANOS) {
       checkedNanos = now;
       List<NamespaceStatus> all = group.usage(table.all()).orElse(List.of());
@@ -131,7 +127,7 @@ public final class NamespaceHost {
   private void check(NamespaceStatus status) {
     NamespaceInfo info = status.getInfo();
     int id = info.getId();
-    long quota = id == NamespaceKeys.DEFAULT ? backendQuota : 0;
+    long quota = id == NamespaceKeys.DEFAULT ? backendQuota() : 0;
     boolean full = NamespaceUsage.isFull(status);
     if (info.getOpening() && opening.contains(id) && proposing.add(id)) {
       // A watcher continues one above the last revision that it has seen.
@@ -150,5 +146,9 @@ public final class NamespaceHost {
       proposing.remove(info.getId());
       LOG.info("namespace changed: namespace={} change={}", info.getName(), record);
     });
+  }
+
+  private long backendQuota() {
+    return group.settings().current().backendQuota();
   }
 }

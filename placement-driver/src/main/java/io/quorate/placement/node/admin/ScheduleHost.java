@@ -70,7 +70,6 @@ public final class ScheduleHost implements PlacementCommandSource {
   private static final int SCATTERED_RANGES_MAX = 64;
 
   private final PlacementGroup group;
-  private final ScheduleConfig scheduleConfig;
   private final LongSupplier nanoTime;
   private final PlacementMetrics metrics;
   private final AtomicBoolean requestingIds = new AtomicBoolean();
@@ -104,13 +103,8 @@ public final class ScheduleHost implements PlacementCommandSource {
   private final Map<String, Long> paused = new HashMap<>();
   private final Map<KeyRange, Long> scattered = new LinkedHashMap<>();
 
-  public ScheduleHost(
-      PlacementGroup group,
-      ScheduleConfig scheduleConfig,
-      LongSupplier nanoTime,
-      PlacementMetrics metrics) {
+  public ScheduleHost(PlacementGroup group, LongSupplier nanoTime, PlacementMetrics metrics) {
     this.group = group;
-    this.scheduleConfig = scheduleConfig;
     this.nanoTime = nanoTime;
     this.metrics = metrics;
   }
@@ -124,7 +118,7 @@ public final class ScheduleHost implements PlacementCommandSource {
       return;
     }
     term = newTerm;
-    operatorController = new OperatorController(scheduleConfig);
+    operatorController = new OperatorController(scheduleConfig());
     disks = new DiskHistory();
     hysteresis = new BalanceHysteresis();
     newStores = new NewStores();
@@ -167,7 +161,7 @@ public final class ScheduleHost implements PlacementCommandSource {
   }
 
   ScheduleConfig scheduleConfig() {
-    return scheduleConfig;
+    return group.settings().current().schedule();
   }
 
   @Override
@@ -197,6 +191,9 @@ public final class ScheduleHost implements PlacementCommandSource {
   boolean round() {
     synchronized (this) {
       round++;
+      if (operatorController != null) {
+        operatorController.configure(scheduleConfig());
+      }
     }
     Optional<ClusterView> seen = view();
     if (seen.isEmpty()) {
@@ -227,12 +224,12 @@ public final class ScheduleHost implements PlacementCommandSource {
   private List<Operator> plan(ClusterView view) {
     Set<String> skipped = pausedNow();
     List<Operator> planned = hysteresis.onRound(
-        view, scheduleConfig, skipped, Planner.plan(view, scheduleConfig, rules(), skipped));
+        view, scheduleConfig(), skipped, Planner.plan(view, scheduleConfig(), rules(), skipped));
     if (skipped.contains(MergeChecker.NAME)) {
       return planned;
     }
     return Stream.concat(
-            DroppedRegionChecker.plan(view, scheduleConfig, group.emptiedRegions()).stream(),
+            DroppedRegionChecker.plan(view, scheduleConfig(), group.emptiedRegions()).stream(),
             DroppedRegionChecker.withoutBalancing(
                 planned, view, group.image().namespaces().table())
                 .stream())
@@ -289,11 +286,12 @@ public final class ScheduleHost implements PlacementCommandSource {
     }
     return Optional.of(history
         .forecast(newStores.lift(
-            ClusterView.of(stores, cluster.regions(), busy, now, number), scheduleConfig))
+            ClusterView.of(stores, cluster.regions(), busy, now, number), scheduleConfig()))
         .withDamaged(cluster.damaged())
         .withSplitThresholds(splits)
-        .withZones(
-            scheduleConfig.preferredZones().resolved(group.image().namespaces().table())));
+        .withZones(scheduleConfig()
+            .preferredZones()
+            .resolved(group.image().namespaces().table())));
   }
 
   /**
@@ -308,9 +306,9 @@ public final class ScheduleHost implements PlacementCommandSource {
     return view().flatMap(view -> {
       List<Operator> next = hysteresis.withoutHeld(
           view,
-          scheduleConfig,
-          Planner.plan(view.withoutLimits(), scheduleConfig, rules(), pausedNow()));
-      return backlog(MoveBacklog.waitingBytes(view, scheduleConfig, next))
+          scheduleConfig(),
+          Planner.plan(view.withoutLimits(), scheduleConfig(), rules(), pausedNow()));
+      return backlog(MoveBacklog.waitingBytes(view, scheduleConfig(), next))
           .map(moves -> new Outlook(!next.isEmpty(), moves));
     });
   }
@@ -337,7 +335,7 @@ public final class ScheduleHost implements PlacementCommandSource {
     return registry()
         .heard()
         .filter(clusterInfo -> clusterInfo.nowNanos() - clusterInfo.sinceNanos()
-            >= scheduleConfig.nanos(Setting.SCHEDULE_COLLECT_TIME))
+            >= scheduleConfig().nanos(Setting.SCHEDULE_COLLECT_TIME))
         .isPresent();
   }
 
@@ -522,7 +520,7 @@ public final class ScheduleHost implements PlacementCommandSource {
     }
     scattered.put(
         range,
-        until(nanoTime.getAsLong(), scheduleConfig.time(Setting.SCATTER_TTL).toMillis()));
+        until(nanoTime.getAsLong(), scheduleConfig().time(Setting.SCATTER_TTL).toMillis()));
     return true;
   }
 

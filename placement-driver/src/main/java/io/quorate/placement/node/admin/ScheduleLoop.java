@@ -1,7 +1,6 @@
 package io.quorate.placement.node.admin;
 
 import io.quorate.concurrent.TaskScheduler;
-import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import java.time.Duration;
 
@@ -14,18 +13,13 @@ public final class ScheduleLoop implements AutoCloseable {
   private static final long STOP_MILLIS = 2_000;
 
   private final ScheduleHost host;
-  private final long shortestMillis;
-  private final long longestMillis;
   private final TaskScheduler thread;
   private final TaskScheduler.Task rounds;
   private long pauseMillis;
 
-  public ScheduleLoop(long memberId, ScheduleHost host, ScheduleConfig scheduleConfig) {
+  public ScheduleLoop(long memberId, ScheduleHost host) {
     this.host = host;
-    shortestMillis = scheduleConfig.time(Setting.PATROL_REGION_INTERVAL).toMillis();
-    longestMillis = Math.max(
-        shortestMillis, scheduleConfig.time(Setting.MAX_SCHEDULE_INTERVAL).toMillis());
-    pauseMillis = shortestMillis;
+    pauseMillis = millis(Setting.PATROL_REGION_INTERVAL);
     thread = new TaskScheduler("pd-" + memberId + "-schedule");
     rounds = thread.task("scheduling round", this::round);
   }
@@ -39,7 +33,13 @@ public final class ScheduleLoop implements AutoCloseable {
     rounds.wake();
   }
 
+  private long millis(Setting setting) {
+    return host.scheduleConfig().time(setting).toMillis();
+  }
+
   private void round() {
+    long shortestMillis = millis(Setting.PATROL_REGION_INTERVAL);
+    long longestMillis = Math.max(shortestMillis, millis(Setting.MAX_SCHEDULE_INTERVAL));
     // Set first, so that the pause also grows after a round that fails.
     pauseMillis = Math.min(longestMillis, (long) Math.ceil(pauseMillis * GROWTH));
     if (host.round()) {

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param oracle assigns revisions
  * @param registry processes heartbeats
  * @param rebuild provides a provisional cluster state while lost PD data is rebuilt
+ * @param settings of the cluster
  * @param members returns the members with their addresses, ordered by id
  * @param gateways those that have asked this member for the namespaces
  * @param proposals of the namespaces, which wait for the log
@@ -58,6 +59,7 @@ public record PlacementGroup(
     OracleHost oracle,
     RegistryHost registry,
     RebuildHost rebuild,
+    SettingsHost settings,
     Supplier<List<PlacementMember>> members,
     KnownGateways gateways,
     TenantShares proposals) {
@@ -78,6 +80,7 @@ public record PlacementGroup(
       Function<Supplier<String>, OracleHost> oracle,
       Function<Supplier<String>, RegistryHost> registry,
       RebuildHost rebuild,
+      SettingsHost settings,
       Supplier<List<PlacementMember>> members) {
     Supplier<String> leaderAddress = () -> leaderAddress(log, members.get());
     return new PlacementGroup(
@@ -86,6 +89,7 @@ public record PlacementGroup(
         oracle.apply(leaderAddress),
         registry.apply(leaderAddress),
         rebuild,
+        settings,
         members,
         new KnownGateways(),
         new TenantShares(PROPOSALS_OF_TENANTS));

@@ -168,7 +168,7 @@ public final class HealthHost {
 
   /** Adds to a listing of the stores what {@link ClusterHealth} needs besides them. */
   public void describe(ListStoresResponse.Builder cluster, boolean withPlacement) {
-    ScheduleConfig schedule = config.scheduleConfig();
+    ScheduleConfig schedule = group.settings().current().schedule();
     List<String> labels = schedule.names(Setting.LOCATION_LABELS);
     int levels = schedule.names(Setting.ISOLATION_LEVEL).stream()
         .mapToInt(level -> labels.indexOf(level) + 1)

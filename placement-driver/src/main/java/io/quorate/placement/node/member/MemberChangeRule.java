@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import io.quorate.api.Internal;
+import io.quorate.health.PlacementVoters;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
@@ -20,7 +21,6 @@ import java.util.Optional;
  */
 @Internal
 public record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
-  public static final int MAX_VOTERS = 7;
 
   /** What the leader does next. */
   public sealed interface Step {
@@ -78,8 +78,9 @@ public record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
           "the cluster has feature level " + featureLevel + ", PD member " + id + " supports "
               + found.get().getFeatureLevel() + ": start it with the version that the others run");
     }
-    if (voters().size() >= MAX_VOTERS) {
-      return new Step.Refuse("the PD group has " + MAX_VOTERS + " voters: remove one first");
+    if (voters().size() >= PlacementVoters.MAX_VOTERS) {
+      return new Step.Refuse(
+          "the PD group has " + PlacementVoters.MAX_VOTERS + " voters: remove one first");
     }
     return oldVersion()
         .orElse(new Step.Change(

@@ -3,9 +3,11 @@ package io.quorate.placement.node.member;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Protocol;
+import io.quorate.placement.node.group.SettingsHost;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.PlacementMember;
 import io.quorate.raft.Membership;
+import io.quorate.raft.ReplicaId;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import java.time.Duration;
@@ -43,6 +45,7 @@ public final class MemberDiskLoop implements AutoCloseable {
   private final Supplier<Membership> membership;
   private final BooleanSupplier joining;
   private final RaftHost host;
+  private final SettingsHost settings;
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
   private final Set<Long> diverged = ConcurrentHashMap.newKeySet();
   private final TaskScheduler thread;
@@ -58,7 +61,9 @@ public final class MemberDiskLoop implements AutoCloseable {
       MemberAddresses addresses,
       Supplier<Membership> membership,
       BooleanSupplier joining,
-      RaftHost host) {
+      RaftHost host,
+      SettingsHost settings) {
+    this.settings = settings;
     this.self = self;
     this.space = space;
     this.addresses = addresses;
@@ -106,6 +111,10 @@ public final class MemberDiskLoop implements AutoCloseable {
 
   private void sendHeartbeat(Consumer<Set<Long>> moveLeadership) {
     reportNow();
+    settings.onMembers(
+        self,
+        membership.get().voters().stream().map(ReplicaId::store).collect(Collectors.toSet()),
+        heartbeats());
     Set<Long> withSpace = withSpace(disks());
     if (space.isFull() && !withSpace.isEmpty()) {
       moveLeadership.accept(withSpace);
@@ -144,14 +153,19 @@ public final class MemberDiskLoop implements AutoCloseable {
         .setStalled(!host.diskStall().isEmpty())
         .setJoining(joining.getAsBoolean())
         .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX)
+        .setOptions(settings.own())
         .build();
   }
 
-  /** Returns the disks of the members that reported lately, ordered by id. */
+  /**
+   * Returns the disks of the members that reported lately, ordered by id. Their options may name
+   * tenants, and are left out.
+   */
   public List<MemberDisk> disks() {
     Set<Long> members = MemberAddresses.ids(membership.get());
     return heartbeats().stream()
         .filter(disk -> members.contains(disk.getMemberId()))
+        .map(disk -> disk.toBuilder().clearOptions().build())
         .toList();
   }
 

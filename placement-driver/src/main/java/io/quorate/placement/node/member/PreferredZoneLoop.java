@@ -6,6 +6,7 @@ import io.quorate.proto.MemberDisk;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,7 +21,6 @@ public final class PreferredZoneLoop implements AutoCloseable {
   private static final int CHECKS_BEFORE_TRANSFER = 4;
 
   private final PlacementGroup group;
-  private final String zone;
   private final Supplier<List<MemberDisk>> disks;
   private final Consumer<Set<Long>> handOver;
   private final TaskScheduler thread;
@@ -33,12 +33,8 @@ public final class PreferredZoneLoop implements AutoCloseable {
    * @param handOver transfers the leadership to one of the members
    */
   public PreferredZoneLoop(
-      PlacementGroup group,
-      String zone,
-      Supplier<List<MemberDisk>> disks,
-      Consumer<Set<Long>> handOver) {
+      PlacementGroup group, Supplier<List<MemberDisk>> disks, Consumer<Set<Long>> handOver) {
     this.group = group;
-    this.zone = zone;
     this.disks = disks;
     this.handOver = handOver;
     this.thread = new TaskScheduler("pd-" + group.log().self().store() + "-zone");
@@ -46,8 +42,13 @@ public final class PreferredZoneLoop implements AutoCloseable {
   }
 
   private void check() {
+    Optional<String> zone =
+        group.settings().current().schedule().preferredZones().ofCluster();
+    if (zone.isEmpty()) {
+      return;
+    }
     Set<Long> successors =
-        new HashSet<>(new ZoneRule(zone, group.registry().stores().orElse(List.of()))
+        new HashSet<>(new ZoneRule(zone.get(), group.registry().stores().orElse(List.of()))
             .successors(group.log().self().store(), group.addresses()));
     successors.retainAll(MemberDiskLoop.withSpace(disks.get()));
     checks = successors.isEmpty() ? 0 : checks + 1;

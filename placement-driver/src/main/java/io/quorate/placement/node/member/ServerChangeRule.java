@@ -267,16 +267,13 @@ public record ServerChangeRule(ListStoresResponse cluster) {
 
   /** Returns why the PD group cannot have this size; empty if it can. */
   String resizeRefusal(int size) {
-    int staying = new PlacementVoters(cluster).staying();
     if (!cluster.hasPlacementPlan()) {
       return "only a cluster of servers with feature level " + Protocol.INVITED_PLACEMENT
           + " keeps the size of its PD group: upgrade all processes, or use 'quorate pd add'";
-    } else if (size < 1 || size > MemberChangeRule.MAX_VOTERS || size % 2 == 0) {
+    } else if (size < 1 || size > PlacementVoters.MAX_VOTERS || size % 2 == 0) {
       return "the size of the PD group must be 1, 3, 5 or 7, not " + size;
     }
-    return size < staying
-        ? staying + " placement drivers vote: shrink the group with 'quorate pd remove'"
-        : "";
+    return "";
   }
 
   /** Returns the server's PD member, if it is in the group. */

@@ -15,13 +15,13 @@ import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.UpdateServers;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.ServerChangeRule.Decision;
+import io.quorate.placement.settings.ReleasedSettings;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ChangeServerResponse.Refusal;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementPlan;
-import io.quorate.proto.PlacementSettings;
 import io.quorate.proto.ServerAdminGrpc;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerTable;
@@ -57,8 +57,6 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
   private final HealthHost health;
   private final TaskScheduler thread;
 
-  private volatile PlacementSettings settings = PlacementSettings.getDefaultInstance();
-
   /** The draining stores whose servers had no vote to hand over in the last round. */
   private volatile Set<Long> retirable = Set.of();
 
@@ -78,11 +76,6 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     thread
         .task("change of servers", () -> continueChanges(schedule))
         .every(() -> leaving().isEmpty() ? IDLE_PERIOD : REMOVAL_PERIOD);
-  }
-
-  /** Sets the settings that the PD of a new server takes. Must precede the first request. */
-  public void passOn(PlacementSettings own) {
-    settings = own;
   }
 
   /**
@@ -119,6 +112,9 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
       ChangeServerResponse result = request.hasRegister() || request.hasRefresh()
           ? withTable(decision, version, rule)
           : decision.response();
+      if (request.hasOptions() && result.hasMember()) {
+        group.settings().onServer(result.getMember().getStoreId(), request.getOptions());
+      }
       if (result.getRefusal() == Refusal.UNHEALTHY) {
         LOG.info(
             "removal of a server refused: member={} cause={}",
@@ -146,8 +142,8 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
     ChangeServerResponse.Builder response = decision.response().toBuilder();
     health.restoreEpoch().ifPresent(response::setRestoreEpoch);
     PlacementPlan plan = rule.cluster().getPlacementPlan();
-    if (group.image().featureLevel() >= Protocol.INVITED_PLACEMENT) {
-      response.setSettings(settings);
+    if (group.image().featureLevel() < Protocol.CLUSTER_SETTINGS) {
+      response.setSettings(ReleasedSettings.write(group.settings().current()));
     }
     return response
         .setTable(table(changed ? version + 1 : version, decision.servers(), plan))

@@ -7,7 +7,9 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.placement.cluster.ChangeAuth;
+import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.RestoreCluster;
+import io.quorate.placement.cluster.UpdateSettings;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.recovery.RebuildCounters;
@@ -123,15 +125,22 @@ final class RebuildService {
       return;
     }
     led.get().regions().forEach(region -> ranges.add(region.descriptor().range()));
-    RestoreCluster record = new RebuildCounters(stats, ranges)
-        .addTo(plan.finish(lost(request)), !plan.holes().isEmpty(), new SecureRandom().nextLong());
+    RebuildCounters counters = new RebuildCounters(stats, ranges);
+    RestoreCluster record = counters.addTo(
+        plan.finish(lost(request)), !plan.holes().isEmpty(), new SecureRandom().nextLong());
     LOG.warn("rebuild completed by an administrator: request={}", record);
-    Futures.onComplete(setRoot(request.getRootPassword()), (done, failure) -> {
+    CompletableFuture<Void> prepared = setRoot(request.getRootPassword())
+        .thenCompose(_ -> counters
+            .settings()
+            .map(UpdateSettings::new)
+            .map(this::apply)
+            .orElseGet(CompletableFuture::allOf));
+    Futures.onComplete(prepared, (done, failure) -> {
       if (failure != null) {
         refuse(
             out,
-            invalid(
-                "the password of root was not stored: " + Futures.cause(failure).getMessage()));
+            invalid("the password of root or the settings were not stored: "
+                + Futures.cause(failure).getMessage()));
       } else {
         group.proposeDuringRebuild(
             record,
@@ -172,9 +181,13 @@ final class RebuildService {
   }
 
   private CompletableFuture<Void> change(AdministerRequest.Builder call) {
+    return apply(new ChangeAuth(call.setNonce(new SecureRandom().nextLong()).build()));
+  }
+
+  private CompletableFuture<Void> apply(PlacementRecord record) {
     CompletableFuture<Void> applied = new CompletableFuture<>();
     group.proposeDuringRebuild(
-        new ChangeAuth(call.setNonce(new SecureRandom().nextLong()).build()),
+        record,
         error -> applied.completeExceptionally(new IllegalStateException(error.getMessage())),
         result -> applied.complete(null));
     return applied;

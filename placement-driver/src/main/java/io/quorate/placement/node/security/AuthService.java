@@ -34,7 +34,6 @@ import io.quorate.proto.ShowRulesRequest;
 import io.quorate.proto.ShowRulesResponse;
 import io.quorate.proto.etcd.auth.Permission;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -59,16 +58,13 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   private final LoginHost logins;
   private final AuthBudget budget = AuthBudget.ofHeap();
 
-  /**
-   * @param key if absent, authentication cannot be enabled
-   * @param tokenTtl how long a user's token stays valid after its last use
-   */
-  public AuthService(
-      PlacementGroup group, Optional<ClusterKey> key, PasswordHost passwords, Duration tokenTtl) {
+  /** @param key if absent, authentication cannot be enabled */
+  public AuthService(PlacementGroup group, Optional<ClusterKey> key, PasswordHost passwords) {
     this.group = group;
     this.key = key.orElse(null);
     this.passwords = passwords;
-    this.logins = new LoginHost(this.key, this::confirmKey, passwords, tokenTtl);
+    this.logins = new LoginHost(
+        this.key, this::confirmKey, passwords, () -> group.settings().current().tokenTtl());
   }
 
   /**

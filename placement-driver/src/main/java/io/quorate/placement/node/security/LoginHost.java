@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ final class LoginHost {
   private final @Nullable ClusterKey key;
   private final BooleanSupplier confirmKey;
   private final PasswordHost passwords;
-  private final Duration tokenTtl;
+  private final Supplier<Duration> tokenTtl;
 
   /**
    * A login with what its call says of it.
@@ -63,7 +64,7 @@ final class LoginHost {
       @Nullable ClusterKey key,
       BooleanSupplier confirmKey,
       PasswordHost passwords,
-      Duration tokenTtl) {
+      Supplier<Duration> tokenTtl) {
     this.key = key;
     this.confirmKey = confirmKey;
     this.passwords = passwords;
@@ -113,6 +114,7 @@ final class LoginHost {
     // the token.
     Principal principal =
         Principal.user(name, users.revision()).in(namespace.getId(), namespace.getIdentity());
+    Duration ttl = tokenTtl.get();
     return passwords
         .matches(
             namespace.getId(),
@@ -122,8 +124,8 @@ final class LoginHost {
             () -> !login.call().isCancelled())
         .handle((right, failure) -> failure == null && right
             ? LogInResponse.newBuilder()
-                .setToken(signing.tokens().user(principal, tokenTtl))
-                .setTtlSeconds((int) tokenTtl.toSeconds())
+                .setToken(signing.tokens().user(principal, ttl))
+                .setTtlSeconds((int) ttl.toSeconds())
                 .build()
             : response(
                 (failure == null ? AuthError.AUTH_FAILED : AuthError.TOO_MANY_REQUESTS).text()));

@@ -103,7 +103,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
 
   private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
   private final boolean keyed;
-  private final boolean usersMayCompact;
+  private final BooleanSupplier usersMayCompact;
   private final Supplier<ClusterImage> image;
   private final BooleanSupplier leading;
 
@@ -117,7 +117,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
    */
   public PlacementAuthInterceptor(
       boolean keyed,
-      boolean usersMayCompact,
+      BooleanSupplier usersMayCompact,
       Supplier<ClusterImage> image,
       BooleanSupplier leading) {
     this.leading = leading;
@@ -215,7 +215,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     String method = call.getMethodDescriptor().getFullMethodName();
     Level level = isForClusterProcesses(call.getMethodDescriptor())
         ? Level.SYSTEM
-        : usersMayCompact && method.equals(COMPACT)
+        : method.equals(COMPACT) && usersMayCompact.getAsBoolean()
             ? Level.USER
             : LEVELS.getOrDefault(method, Level.OPERATOR);
     Optional<Status> refusal = refusal(level, selection);

@@ -138,6 +138,9 @@ final class NamespaceView {
     if (isDefault()) {
       response.addAllMemberDisks(disks);
     }
+    if (operator) {
+      response.addAllOptionConflicts(group.settings().conflicts());
+    }
     group
         .image()
         .namespaces()

@@ -94,8 +94,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
     this.health = health;
     this.group = group;
     this.tenants = new TenantRevisions(config.oracle());
-    this.registration =
-        new RegistrationHost(group, config.registry().liveness().disconnectedAfter());
+    this.registration = new RegistrationHost(group);
   }
 
   @Override

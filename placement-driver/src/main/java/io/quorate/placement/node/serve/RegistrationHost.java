@@ -31,12 +31,9 @@ final class RegistrationHost {
   private static final int STEPS_MAX = 8;
 
   private final PlacementGroup group;
-  private final Duration timeout;
 
-  /** @param timeout time without heartbeats after which a store loses its address to a new store */
-  RegistrationHost(PlacementGroup group, Duration timeout) {
+  RegistrationHost(PlacementGroup group) {
     this.group = group;
-    this.timeout = timeout;
   }
 
   /**
@@ -78,7 +75,12 @@ final class RegistrationHost {
       return;
     }
     AddressClaim claim = store.id().equals(StoreId.NONE)
-        ? AddressClaim.judge(group.image(), store, heartbeatState(reported.get()), waited, timeout)
+        ? AddressClaim.judge(
+            group.image(),
+            store,
+            heartbeatState(reported.get()),
+            waited,
+            group.registry().disconnectedAfter())
         : reported.get().stream()
             .filter(status -> status.getStore().getStoreId() == store.id().value())
             .findFirst()

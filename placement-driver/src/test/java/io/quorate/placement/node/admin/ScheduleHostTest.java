@@ -17,11 +17,11 @@ import io.quorate.placement.node.PlacementStateMachine;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.group.RebuildHost;
+import io.quorate.placement.node.group.SettingsHost;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.oracle.OracleLimits;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.placement.registry.RegistryLimits;
-import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.ReplicatedLog;
 import java.lang.reflect.Proxy;
@@ -66,13 +66,14 @@ class ScheduleHostTest {
             machine::image,
             () -> PlacementErrors.notLeader(leader.get()),
             () -> 0,
-            RegistryLimits.defaults(),
+            RegistryLimits::defaults,
             metrics),
         new RebuildHost(false, machine::image),
+        new SettingsHost(Map.of(), Map.of(), machine::image),
         List::of);
     group.registry().onLeading(1);
     group.registry().onImage();
-    ScheduleHost schedules = new ScheduleHost(group, ScheduleConfig.defaults(), () -> 0, metrics);
+    ScheduleHost schedules = new ScheduleHost(group, () -> 0, metrics);
     schedules.onLeading(1);
 
     long before = schedules.view().orElseThrow().round();
