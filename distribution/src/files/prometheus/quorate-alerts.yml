@@ -30,6 +30,20 @@ groups:
         annotations:
           summary: "Stores that keep pausing, or have far less CPU time or a slower disk than the others: {{ $value }}"
           action: "Run 'quorate status', which names each store and its symptom. They receive no leaders, but the cluster is slow if another store fails."
+      - alert: QuorateNeedsAStore
+        expr: max by (job) (avg_over_time(quorate_pd_capacity_short[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The stores are saturated or their disks fill up, and a further store would help"
+          action: "Run 'quorate status' for the cause. Start a server with --join on another machine, and run 'quorate store wait NAME'."
+      - alert: QuorateHotKey
+        expr: max by (job) (avg_over_time(quorate_pd_hot_key[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One key, or keys that ascend, saturate a store. A further store would not help"
+          action: "Run 'quorate status', which names the region. Spread the requests over more keys, as docs/scaling.md describes."
       - alert: QuorateNoPlacementLeader
         expr: sum by (job) (quorate_pd_leading) < 1 or absent(quorate_pd_leading)
         for: 30s

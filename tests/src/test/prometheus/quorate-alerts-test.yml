@@ -13,6 +13,8 @@ tests:
       - {series: 'quorate_pd_regions_readonly{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_pd_disk_full{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_pd_stores_sick{job="db",instance="pd1"}', values: 0x120}
+      - {series: 'quorate_pd_capacity_short{job="db",instance="pd1"}', values: 0x120}
+      - {series: 'quorate_pd_hot_key{job="db",instance="pd1"}', values: 0x120}
       - {series: 'quorate_disk_stalled{job="db",instance="s1"}', values: 0x120}
       - {series: 'quorate_disk_stalls_total{job="db",instance="s1"}', values: 1x120}
       - {series: 'quorate_store_placement_silence_seconds{job="db",instance="s1"}', values: 1x120}
@@ -40,6 +42,8 @@ tests:
       - {series: 'quorate_pd_regions_readonly{job="db",instance="pd1"}', values: 0x100 4x20}
       - {series: 'quorate_pd_disk_full{job="db",instance="pd1"}', values: 0x100 1x20}
       - {series: 'quorate_pd_stores_sick{job="db",instance="pd1"}', values: 0x100 1x20}
+      - {series: 'quorate_pd_capacity_short{job="db",instance="pd1"}', values: 0x90 1x30}
+      - {series: 'quorate_pd_hot_key{job="db",instance="pd1"}', values: 0x90 1x30}
       - {series: 'quorate_disk_stalled{job="db",instance="s1"}', values: 0x100 1x20}
       - {series: 'quorate_disk_stalls_total{job="db",instance="pd1"}', values: 0x105 1x15}
       - {series: 'quorate_store_placement_silence_seconds{job="db",instance="s1"}', values: 1x100 60x20}
@@ -73,6 +77,8 @@ tests:
           - {labels: '{alertname="QuorateDiskFillsUp"}', value: 1}
           - {labels: '{alertname="QuoratePlacementDiskFull"}', value: 1}
           - {labels: '{alertname="QuorateStoreSick"}', value: 1}
+          - {labels: '{alertname="QuorateNeedsAStore"}', value: 1}
+          - {labels: '{alertname="QuorateHotKey"}', value: 1}
           - {labels: '{alertname="QuorateDiskStalled"}', value: 2}
           - {labels: '{alertname="QuorateSlowDisk"}', value: 1}
           - {labels: '{alertname="QuorateSlowWrites"}', value: 1}

@@ -66,6 +66,13 @@ public final class ClusterHealth {
         .toList();
   }
 
+  /** Returns whether a further store would help, and why; empty while the stores suffice. */
+  public Optional<String> capacity() {
+    return Optional.of(cluster.getCapacity().getText())
+        .filter(text -> !text.isEmpty())
+        .map(new StoreNames(cluster.getStoresList())::addTo);
+  }
+
   /** Returns how many failures of any processes the cluster is meant to survive. */
   public int failuresIntended() {
     return tolerance().intended();

@@ -1,5 +1,6 @@
 package io.quorate.health;
 
+import java.util.Set;
 import io.quorate.api.Internal;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
@@ -339,11 +340,15 @@ public final class PlacementVoters {
             .findFirst()));
   }
 
-  /** Returns the store whose server is to vote while the group lacks a running voter; else 0. */
-  long awaitedStore() {
+  /** Returns the stores whose servers are to vote while the group lacks a running voter. */
+  Set<Long> awaitedStores() {
+    int wanted = wantedSize();
+    if (wanted > plan.getSize()) {
+      return new PlacementVoters(cluster.toBuilder().setPlacementPlan(plan.toBuilder().setSize(wanted)).build()).awaitedStores();
+    }
     return isShort() && voters.stream().filter(MemberStatus::getUp).count() < target
-        ? invitee(/* overdue= */ false).map(ServerMember::getStoreId).orElse(0L)
-        : 0;
+        ? Stream.concat(invitee(/* overdue= */ false).stream(), candidates().filter(this::wantsVote)).map(ServerMember::getStoreId).collect(Collectors.toSet())
+        : Set.of();
   }
 
   /** Returns whether a server has yet to learn of its invitation, or of the removal of its PD. */

@@ -27,7 +27,7 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
     if (cluster.hasNamespace()) {
       common.setQuota(cluster.getNamespace());
     }
-    long awaited = voters.awaitedStore();
+    Set<Long> awaited = voters.awaitedStores();
     Map<Long, StoreHealthReport> reports = new HashMap<>();
     for (ServerMember member : ServerMembers.of(cluster)) {
       reports.put(
@@ -51,8 +51,8 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
     return lasting == 0 ? "" : lasting + " of " + regions.size() + " regions have no leader";
   }
 
-  /** @param awaited the store whose server is to complete the PD group; 0 if there is none */
-  private String incomplete(ServerMember member, long awaited) {
+  /** @param awaited the stores whose servers are to complete the PD group */
+  private String incomplete(ServerMember member, Set<Long> awaited) {
     int missing = regions.missing(member.getStoreId());
     if (missing > 0) {
       return missing + " of " + regions.size() + " regions wait for a replica on this store";
@@ -60,7 +60,7 @@ record StoreHealthReports(ListStoresResponse cluster, RegionTotals regions, Majo
     if (isUnrecorded(member)) {
       return "the placement driver has not recorded this server yet";
     }
-    if (awaited != 0 && member.getStoreId() == awaited) {
+    if (awaited.contains(member.getStoreId())) {
       return "the placement drivers lack a voter, and wait for that of this server";
     }
     if (hasReplacedPlacement(member)) {

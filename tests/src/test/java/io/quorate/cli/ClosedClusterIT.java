@@ -77,6 +77,8 @@ class ClosedClusterIT {
       safepoint hold SECRET
       safepoint renew SECRET
       safepoint release SECRET
+      settings set users-may-compact=false
+      settings unset users-may-compact
       scheduler pause merge-checker
       scheduler resume merge-checker
       store maintenance 1 --off
@@ -90,7 +92,7 @@ class ClosedClusterIT {
       "it only reads, as its caller",
       "status,server can-stop,cluster status,get,range,watch,get-all,lease list,lease timetolive,user get,user list,role get,role list,auth status,"
           + "namespace list,namespace show,pd list,store list,store show,store why,region list,region show,region why,region check,operator list,"
-          + "scheduler list,locks,safepoint show,recover show,archive,changes",
+          + "scheduler list,settings list,store wait,locks,safepoint show,recover show,archive,changes",
       "it writes keys or leases as its caller, like put",
       "del,txn,lease grant,lease keep-alive,lease revoke,lock,elect,import,put-all,add,min,max,append,user passwd",
       "it uses no cluster",

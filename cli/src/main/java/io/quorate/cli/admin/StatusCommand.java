@@ -224,6 +224,7 @@ public final class StatusCommand implements Callable<Integer> {
     out.println(
         "survives  " + survived + (survived == 1 ? " further failure" : " further failures"));
     printZones(health.zoneFailures(), out);
+    health.capacity().ifPresent(text -> out.println("capacity  " + text));
     health
         .problems()
         .forEach(problem -> out.printf(
@@ -331,6 +332,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     json.put("failures_intended", state.health.failuresIntended());
     json.put("server_names", new StoreNames(state.health.cluster().getStoresList()).all());
+    state.health.capacity().ifPresent(text -> json.put("capacity", text));
     return json;
   }
 }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "store",
     description = "Run, show, drain or maintain stores.",
-    subcommands = {StoreRunCommand.class, StoreListCommand.class})
+    subcommands = {StoreRunCommand.class, StoreListCommand.class, StoreWaitCommand.class})
 public final class StoreCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -43,7 +43,7 @@ public final class StoreCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "a command is missing: run, list, show, drain, undrain, maintenance or why");
+        "a command is missing: run, list, show, wait, drain, undrain, maintenance or why");
   }
 
   @Command(name = "show", description = "Prints one store and its state.")

@@ -5,6 +5,7 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.console.json.StoreJson;
+import io.quorate.health.StoreActivity;
 import io.quorate.model.StoreNames;
 import io.quorate.proto.StoreStatus;
 import java.io.PrintWriter;
@@ -36,7 +37,7 @@ final class StoreListCommand implements Callable<Integer> {
   }
 
   static void print(PrintWriter out, List<StoreStatus> stores) {
-    Table table = new Table("%-6s %-13s %-21s %-21s %-8s %-8s %-10s %s")
+    Table table = new Table("%-6s %-13s %-21s %-21s %-8s %-8s %-10s %-10s %-5s %s")
         .row(
             "store",
             "state",
@@ -45,6 +46,8 @@ final class StoreListCommand implements Callable<Integer> {
             "regions",
             "leaders",
             Table.text("used", "disk used"),
+            "requests/s",
+            "busy",
             "labels")
         .last("server");
     stores.forEach(each -> table
@@ -56,6 +59,8 @@ final class StoreListCommand implements Callable<Integer> {
             each.getStats().getRegionCount(),
             each.getStats().getLeaderCount(),
             Table.bytes(each.getStats().getUsedBytes()),
+            StoreActivity.of(each).requestsPerSecond(),
+            StoreActivity.of(each).busyPercent() + "%",
             labelsAndFaults(each))
         .last(StoreNames.of(each.getStore())));
     table.print(out);

@@ -148,6 +148,28 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
         () -> placement.admin().listSchedulers().join().getMovesLeft());
   }
 
+  /** Waits until the store with this name or id serves. Returns false after the timeout. */
+  boolean joined(String store) {
+    ProgressLine line = new ProgressLine();
+    return await(() -> {
+      boolean found = placement.listStores().join().stream()
+          .anyMatch(status -> serves(status)
+              && List.of(
+                      StoreNames.of(status.getStore()),
+                      "" + status.getStore().getStoreId(),
+                      "store-" + status.getStore().getStoreId())
+                  .contains(store));
+      line.update(
+          found ? store + " has joined" : "waiting for " + store + " to join",
+          MovesLeft::getDefaultInstance);
+      return found;
+    });
+  }
+
+  static boolean serves(StoreStatus store) {
+    return store.getStore().getState() == StoreState.UP && !store.getUnresponsive();
+  }
+
   /** Waits until the store leads no region. Returns false after the timeout. */
   boolean leadsNothing(StoreId store) {
     return store(

@@ -1,5 +1,6 @@
 package io.quorate.cli.local;
 
+import io.quorate.cli.admin.BalanceLoop;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.Output;

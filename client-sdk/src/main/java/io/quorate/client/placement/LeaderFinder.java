@@ -8,6 +8,7 @@ import io.quorate.client.transport.LoopChannel;
 import io.quorate.client.transport.Unary;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
+import io.quorate.model.LostAddress;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.ClusterEpoch;
 import io.quorate.proto.MembersRequest;
@@ -15,6 +16,7 @@ import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
+import io.quorate.proto.StoreDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -30,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +52,8 @@ final class LeaderFinder {
   /** Minimum time between two requests for the successor of a silent leader. */
   private static final long SUCCESSOR_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(70);
 
+  private static final int STORES_MAX = 8;
+
   private final PlacementClientConfig config;
   private final ChannelFactory factory;
   private final ScheduledExecutorService loop;
@@ -57,6 +64,11 @@ final class LeaderFinder {
    * peer.
    */
   private final Map<String, String> peerAddresses = new HashMap<>();
+
+  /** Asked only for the members, when none of these responds. */
+  private final Map<Endpoint, LoopChannel> storeChannels = new HashMap<>();
+
+  private volatile List<StoreDescriptor> stores = List.of();
 
   private volatile Identity identity;
   private volatile List<PlacementMember> lastMembers = List.of();
@@ -155,6 +167,9 @@ final class LeaderFinder {
         found.complete(round.leader());
       } else {
         failedRounds++;
+        if (failure != null) {
+          learnMembersFromStores();
+        }
         found.completeExceptionally(
             failure != null
                 ? failure
@@ -167,6 +182,32 @@ final class LeaderFinder {
     return found;
   }
 
+  /** Remembers the stores that a response has named last. Thread-safe. */
+  synchronized void onStores(List<StoreDescriptor> named) {
+    Set<Long> seen = new HashSet<>();
+    stores = Stream.concat(named.stream(), stores.stream())
+        .filter(
+            store -> seen.add(store.getStoreId()) && !LostAddress.isLost(store.getClientAddress()))
+        .limit(STORES_MAX)
+        .toList();
+  }
+
+  /** The whole group may have moved to other machines since the last refresh. */
+  private void learnMembersFromStores() {
+    Set<Endpoint> known = closed || factory.isPeer()
+        ? Set.of()
+        : stores.stream()
+            .map(store -> Endpoint.parse(store.getClientAddress()))
+            .filter(store -> !channels.containsKey(store))
+            .collect(Collectors.toSet());
+    List.copyOf(storeChannels.keySet()).stream()
+        .filter(store -> !known.contains(store))
+        .forEach(store -> Objects.requireNonNull(storeChannels.remove(store)).close());
+    for (Endpoint store : known) {
+      refreshFrom(storeChannels.computeIfAbsent(store, to -> factory.openToPlacement(to, loop)));
+    }
+  }
+
   private void startRefreshing() {
     if (refreshing == null && !closed) {
       refreshing = TaskScheduler.every(
@@ -176,13 +217,19 @@ final class LeaderFinder {
 
   private void refresh() {
     if (leader != null && !closed) {
-      Futures.ignore(
-          requestMembers(channel(leader), config.timeoutNanos(0)).thenAccept(response -> {
-            if (!closed && response.getEnvelope().getClusterId() == identity.clusterId()) {
-              learnMembers(response);
-            }
-          }));
+      refreshFrom(channel(leader));
     }
+  }
+
+  private void refreshFrom(LoopChannel process) {
+    Futures.ignore(requestMembers(process, config.timeoutNanos(0)).thenAccept(response -> {
+      // A server without a PD names no cluster. Each member's own response is checked anyway.
+      if (!closed && (response.getEnvelope().getClusterId() == identity.clusterId())) {
+        learnMembers(response);
+      } else if (!closed && response.getEnvelope().getClusterId() == 0) {
+        response.getMembersList().forEach(member -> channel(endpointOf(member)));
+      }
+    }));
   }
 
   private void learnMembers(MembersResponse response) {
@@ -365,6 +412,7 @@ final class LeaderFinder {
       refreshing.cancel(false);
     }
     channels.values().forEach(LoopChannel::close);
+    storeChannels.values().forEach(LoopChannel::close);
   }
 
   static PlacementException closedNow() {

@@ -480,6 +480,7 @@ public final class PlacementClient implements AutoCloseable {
             LookupRegionsResponse::getError)
         .thenApply(response -> {
           limits(response).ifPresent(reported -> knownLimits = reported);
+          finder.onStores(response.getStoresList());
           return response;
         });
   }

@@ -100,6 +100,7 @@ final class OverviewService {
     json.put(
         "problems", health.problems().stream().map(OverviewService::problem).toList());
     json.put("failures_intended", health.failuresIntended());
+    health.capacity().ifPresent(text -> json.put("capacity", text));
     return json;
   }
 

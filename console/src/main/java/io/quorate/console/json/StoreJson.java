@@ -1,5 +1,6 @@
 package io.quorate.console.json;
 
+import io.quorate.health.StoreActivity;
 import io.quorate.model.StoreNames;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
@@ -37,10 +38,12 @@ public final class StoreJson {
     }
   }
 
-  /** Like {@link #of}, with the name. */
+  /** Like {@link #of}, with the name and the activity. */
   public static Map<String, Object> named(StoreStatus status) {
     Map<String, Object> json = of(status);
     addName(json, status);
+    json.put("requests_per_second", StoreActivity.of(status).requestsPerSecond());
+    json.put("busy_percent", StoreActivity.of(status).busyPercent());
     return json;
   }
 }

@@ -95,6 +95,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const summary = el('h1', {}, 'Reading the state of the cluster …');
   const facts = el('p.dim');
   const warnings = el('ul.problems');
+  const advice = el('p.advice');
   const charts = CHARTS.map(chart => new LineChart(chart));
   const strip = el('section.strip', { 'aria-label': 'Traffic' }, charts.map(chart => chart.element));
   const span = el('select', { 'aria-label': 'Time', onchange: () => traffic.now() }, Object.keys(SPANS).map(name => el('option', {}, name)));
@@ -106,7 +107,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const slow = el('div.wide');
   const moves = el('div.wide.operators', { tabindex: 0 });
   main.append(summary, facts, warnings, el('div.bar.traffic', {}, el('h2', {}, 'Traffic'), span), strip,
-    el('section', {}, el('h2', {}, 'Stores', moving), disks, past, stores),
+    el('section', {}, el('h2', {}, 'Stores', moving), advice, disks, past, stores),
     el('section', {}, el('h2', {}, 'Requests in the last minute', el('span.dim', {}, ' · percentiles of the slowest store')), requests),
     el('section', {}, el('h2', {}, 'Slow requests'), slow),
     el('section', {}, el('h2', {}, 'Operators'), moves));
@@ -116,6 +117,7 @@ export function open(main, at, { drawHealth, failed, recovered }) {
     summary.className = answer.health.state;
     fill(summary, answer.health.summary);
     fill(warnings, problems(answer.health.problems));
+    fill(advice, answer.health.capacity ?? '');
     const leader = answer.pds.find(pd => pd.leader);
     fill(facts, `${totals(answer.regions)} · revision ${count(answer.revision)}`,
       answer.compacted > 0 && `, history since ${count(answer.compacted)}`,

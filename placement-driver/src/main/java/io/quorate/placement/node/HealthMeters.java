@@ -2,8 +2,10 @@ package io.quorate.placement.node;
 
 import io.quorate.health.SickStores;
 import io.quorate.placement.metrics.PlacementMetrics;
+import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.registry.HealthCounts;
 import io.quorate.placement.registry.RegistryHost;
+import io.quorate.proto.CapacityAdvice;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -12,7 +14,20 @@ import java.util.function.ToLongFunction;
 final class HealthMeters {
   private HealthMeters() {}
 
-  static void bind(PlacementMetrics metrics, RegistryHost registry, DiskSpaceLoop space) {
+  static void bind(PlacementMetrics metrics, PlacementGroup group, DiskSpaceLoop space) {
+    RegistryHost registry = group.registry();
+    advised(
+        metrics,
+        group,
+        "capacity.short",
+        "1 while a further store would help",
+        CapacityAdvice.Verdict.ADD_A_STORE);
+    advised(
+        metrics,
+        group,
+        "hot.key",
+        "1 while one key, or keys that ascend, saturate a store",
+        CapacityAdvice.Verdict.HOT_KEY);
     metrics.disk(() -> space.space().available(), space::isFull);
     evaluated(
         metrics, registry, "stores.up", "stores that send heartbeats", HealthCounts::storesUp);
@@ -50,5 +65,20 @@ final class HealthMeters {
       Optional<HealthCounts> counts = registry.counts();
       return counts.map(number::applyAsLong);
     });
+  }
+
+  private static void advised(
+      PlacementMetrics metrics,
+      PlacementGroup group,
+      String name,
+      String description,
+      CapacityAdvice.Verdict verdict) {
+    metrics.judged(
+        name,
+        description,
+        () -> group.registry().isLeading()
+            ? Optional.of(group.capacity().filter(advice -> advice.getVerdict() == verdict).stream()
+                .count())
+            : Optional.empty());
   }
 }

@@ -140,7 +140,7 @@ final class PlacementNodeAssembly {
     PlacementMetrics metrics = new PlacementMetrics(parts.metrics());
     RebuildHost rebuild = new RebuildHost(!identity.identity().rebuild().isEmpty(), machine::image);
     PlacementGroup group = group(log, rebuild, addresses, metrics);
-    HealthMeters.bind(metrics, group.registry(), space);
+    HealthMeters.bind(metrics, group, space);
     ScheduleHost schedules = new ScheduleHost(group, System::nanoTime, metrics);
     group.registry().obey(schedules);
     HistoryHost history = history(group, metrics);

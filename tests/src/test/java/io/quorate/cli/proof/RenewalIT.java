@@ -13,6 +13,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.etcd.ClusterGrpc;
+import io.quorate.proto.etcd.MemberAddRequest;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.testing.FreeBase;
@@ -87,19 +88,25 @@ class RenewalIT {
 
   @Test
   void everyMachineIsReplacedAndAnyOneMayFailAfterEachStep() {
-    // Only the founders have the options of a PD. The others must inherit them.
+    // Only the founders have options for the settings of the cluster.
     String founding = IntStream.rangeClosed(1, SERVERS)
         .mapToObj(number -> "m" + number + "=http://" + address(number, 1))
         .collect(Collectors.joining(
-            ",", "--max-store-down-time 30s --location-labels zone --initial-cluster ", ""));
+            ",",
+            "--max-store-down-time 30s --location-labels zone --auto-compaction-retention 0 --initial-cluster ",
+            ""));
     IntStream.rangeClosed(1, SERVERS)
         .forEach(number -> add(new Machine(number, number % ZONES, founding)));
     awaitWhole();
-    if (SERVERS == 3) {
-      assertThat(quorate("store drain m1 --wait --wait-timeout 0s"))
-          .contains("m1 must stay running", "cannot end: each region needs 3");
-      assertThat(quorate("store undrain m1")).startsWith("0 ");
-    }
+    // With one replica for each server, no drain can end before it is undone.
+    assertThat(quorate("settings set max-replicas=" + SERVERS)).startsWith("0 ");
+    eventually(() -> assertThat(quorate("store list")).doesNotContainPattern("UP +\\S+ +\\S+ +0 "));
+    assertThat(quorate("store drain m1"))
+        .startsWith("1 ")
+        .contains("cannot end: each region needs " + SERVERS);
+    assertThat(quorate("store undrain m1")).startsWith("0 ");
+    assertThat(quorate("settings set max-replicas=3")).startsWith("0 ");
+    String settings = quorate("settings list");
     assertThat(quorate("region move-peer 1 m1 m1")).startsWith("4 ").contains(" (m1)");
 
     try (QuorateClient client = QuorateClient.connect(clientAddresses())) {
@@ -111,6 +118,7 @@ class RenewalIT {
         for (Machine machine : old) {
           replace(machine, List.of(Way.values()).get(step++ % Way.values().length));
           requireGroup(client);
+          assertThat(quorate("settings list")).isEqualTo(settings);
           failOne();
         }
       }
@@ -123,12 +131,10 @@ class RenewalIT {
 
     assertThat(quorate("store list")).contains("  " + machines.get(0).name() + "\n");
     if (SERVERS > 3) {
-      // This drain can end before an undrain arrives, so it follows the renewals.
       String last = machines.get(machines.size() - 1).name();
-      assertThat(quorate("store drain " + last + " --wait"))
+      assertThat(quorate("store drain " + last))
           .startsWith("0 ")
-          .contains(last + " must stay running")
-          .doesNotContain("cannot end");
+          .contains(last + " may be switched off");
     }
     statusNamesTheDeadServers();
   }
@@ -138,8 +144,9 @@ class RenewalIT {
       kill(old);
       machines.remove(old);
     }
-    Machine successor =
-        new Machine(++added, old.zone, "--join http://" + address(machines.get(0).number, 1));
+    Machine successor = way == Way.DRAIN
+        ? new Machine(++added, old.zone, "--join http://" + address(machines.get(0).number, 1))
+        : addMember(++added, old.zone);
     add(successor);
     eventually(() -> assertThat(log(successor)).contains("; ready"));
     if (way == Way.DRAIN) {
@@ -154,6 +161,33 @@ class RenewalIT {
     }
     machines.remove(old);
     kill(old);
+  }
+
+  /** Returns the machine with the options that etcd's member add prints. */
+  private Machine addMember(int number, int zone) {
+    ManagedChannel channel = ManagedChannelBuilder.forTarget(address(machines.get(0).number, 0))
+        .usePlaintext()
+        .build();
+    try {
+      ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(channel);
+      String url = "http://" + address(number, 1);
+      eventually(() -> {
+        if (cluster.memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+            .noneMatch(member -> member.getPeerURLsList().contains(url))) {
+          var _ =
+              cluster.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(url).build());
+        }
+      });
+    } finally {
+      channel.shutdownNow();
+    }
+    return new Machine(
+        number,
+        zone,
+        IntStream.concat(machines.stream().mapToInt(Machine::number), IntStream.of(number))
+            .mapToObj(each -> "m" + each + "=http://" + address(each, 1))
+            .collect(Collectors.joining(
+                ",", "--initial-cluster-state existing --initial-cluster ", "")));
   }
 
   private void removeMember(Machine old, Machine through) {

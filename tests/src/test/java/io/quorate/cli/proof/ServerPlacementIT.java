@@ -25,6 +25,7 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.proto.AllocateIdsRequest;
 import io.quorate.proto.ChangeMemberResponse;
+import io.quorate.proto.ClusterCounters;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RebuildRequest;
@@ -33,6 +34,7 @@ import io.quorate.server.ServerNode;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
+import io.quorate.store.placement.MessageFile;
 import io.quorate.testing.FreeBase;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -89,12 +91,10 @@ class ServerPlacementIT {
     ServerNode joined = server("a", 10, "--add-placement-driver --join " + address(1));
     await()
         .atMost(TIMEOUT)
-        .until(() -> joined
-            .health()
-            .check(HealthQuestion.READY)
-            .join()
-            .problem(HealthQuestion.READY)
-            .isEmpty());
+        .until(() -> client.placement().group().list().join().stream()
+                .filter(ServerMembers::isVoter)
+                .count()
+            == 2);
     complete(() -> client.placement().group().remove(1));
     write(client);
     first.close();
@@ -130,6 +130,13 @@ class ServerPlacementIT {
         .as("the second server has no key")
         .contains("--cluster-key");
 
+    assertThat(command(10, "settings set auto-compaction-retention=7d")).contains("168h");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> new MessageFile<>("counters", ClusterCounters.parser())
+            .read(directory.resolve("b/store"))
+            .filter(kept -> kept.getSettings().getCommandedCount() > 0)
+            .isPresent());
     first.close();
     Files.move(directory.resolve("a/pd-1"), directory.resolve("lost"));
     assertThatThrownBy(() -> server("a", 10, "")).hasMessageContaining("--rebuild");
@@ -145,7 +152,8 @@ class ServerPlacementIT {
         .exceptionally(failure -> failure.toString().contains("no rebuild is in progress"))
         .join());
     write(client);
-
+    assertThat(command(20, "settings list"))
+        .containsPattern("auto-compaction-retention +command +168h");
     rebuilt.close();
     assertThatThrownBy(() -> server("empty", 10, "")).hasMessageContaining("existing cluster");
     stopAll();
@@ -162,7 +170,9 @@ class ServerPlacementIT {
         directory.resolve("separate"))));
     QuorateClient client = client(10);
     write(client);
-    assertThat(command(10, "store drain a --wait")).contains("RETIRED", "a must stay running");
+    assertThat(quorate("store drain a", 10))
+        .startsWith("1 ")
+        .contains("RETIRED", "a must stay running");
 
     first.close();
     CompletableFuture<ServerNode> onlyPd = CompletableFuture.supplyAsync(
@@ -187,24 +197,38 @@ class ServerPlacementIT {
   }
 
   @Test
-  void anAddedPlacementDriverLeadsWithTheSettingsOfTheCluster() {
-    server("a", 10, "--replicas=1 --name=a --auto-compaction-retention=0");
-    server("b", 20, "--name=b --add-placement-driver --join http://" + address(11));
-    QuorateClient client = client(20);
+  void settingsStayWithTheClusterWhileItsOnlyServerMoves() {
+    ServerNode first = server("a", 10, "--replicas=1 --name=a --auto-compaction-retention=0");
+    QuorateClient client = client(10);
+    write(client);
+    assertThat(command(10, "settings set max-store-down-time=2h auth-token-ttl=1m"))
+        .containsPattern("max-store-down-time +command +7200s");
+    assertThat(command(10, "settings set max-replica=5"))
+        .contains("no setting is named 'max-replica'");
+
+    server("b", 20, "--name=b --max-store-down-time=1h --join http://" + address(11));
+    assertThat(command(10, "store wait b")).contains("store 2 (b) holds no replica");
     await()
         .atMost(TIMEOUT)
-        .ignoreExceptions()
-        .until(() -> client.placement().group().list().join().stream()
-                .filter(ServerMembers::isVoter)
-                .count()
-            == 2);
-
-    complete(() -> client.placement().group().remove(1));
+        .until(
+            () -> command(10, "status")
+                .contains(
+                    "server b has the option --max-store-down-time '3600s', but the cluster keeps '7200s'"));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(quorate("store drain a")).startsWith("0 ").contains("a may be switched off");
+    }
     write(client);
+    first.close();
 
+    // The client was given only the address of the first server.
+    write(client);
     assertThat(client.placement().stores().join().getReplication().getMaxReplicas())
         .isOne();
     assertThat(command(20, "safepoint show")).containsPattern("retention +off");
+    assertThat(command(20, "settings unset max-store-down-time"))
+        .containsPattern("max-store-down-time +option +3600s");
+    assertThatThrownBy(() -> server("a", 10, "--name=a")).hasMessageContaining("retired");
+    assertThat(directory.resolve("a").toFile().list()).noneMatch(name -> name.startsWith("pd-"));
   }
 
   @Test
@@ -298,9 +322,13 @@ class ServerPlacementIT {
 
   /** Returns the exit code and the output. */
   private String quorate(String command) {
+    return quorate(command, 20);
+  }
+
+  private String quorate(String command, int offset) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
-    return Quorate.execute(out, out, (command + " --pd " + address(20)).split(" ", -1)) + " "
+    return Quorate.execute(out, out, (command + " --pd " + address(offset)).split(" ", -1)) + " "
         + text;
   }
 

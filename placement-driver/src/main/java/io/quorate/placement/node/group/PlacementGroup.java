@@ -17,8 +17,11 @@ import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.node.PlacementStateMachine;
 import io.quorate.placement.oracle.OracleHost;
+import io.quorate.placement.registry.ClusterInfo;
 import io.quorate.placement.registry.NamespaceUsage;
 import io.quorate.placement.registry.RegistryHost;
+import io.quorate.placement.schedule.CapacityRule;
+import io.quorate.proto.CapacityAdvice;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceStatus;
 import io.quorate.proto.PlacementError;
@@ -120,6 +123,19 @@ public record PlacementGroup(
   public Optional<List<NamespaceStatus>> usage(Collection<NamespaceInfo> namespaces) {
     return registry.read(
         tracker -> namespaces.stream().map(new NamespaceUsage(tracker)::of).toList());
+  }
+
+  /**
+   * Returns whether a further store would help; empty while the stores suffice, and on a follower.
+   */
+  public Optional<CapacityAdvice> capacity() {
+    return registry
+        .stores()
+        .flatMap(stores -> new CapacityRule(
+                stores,
+                () -> registry.heard().map(ClusterInfo::regions).orElse(List.of()),
+                settings.current().schedule())
+            .advice());
   }
 
   /** Returns the regions of dropped namespaces that may be merged away. */

@@ -140,6 +140,7 @@ final class NamespaceView {
     }
     if (operator) {
       response.addAllOptionConflicts(group.settings().conflicts());
+      group.capacity().ifPresent(response::setCapacity);
     }
     group
         .image()

@@ -1,4 +1,4 @@
-package io.quorate.cli.local;
+package io.quorate.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

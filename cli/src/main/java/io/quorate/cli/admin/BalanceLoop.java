@@ -1,4 +1,4 @@
-package io.quorate.cli.local;
+package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.Failure;
 import io.quorate.client.placement.Located;
@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  * Waits until the cluster is balanced, and prints a line for each change. Blocks the command's
  * thread.
  */
-record BalanceLoop(PlacementClient placement, PrintWriter progress) {
+public record BalanceLoop(PlacementClient placement, PrintWriter progress) {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** The heartbeats after the end of an operator can make PD plan another. */
@@ -24,7 +24,7 @@ record BalanceLoop(PlacementClient placement, PrintWriter progress) {
    *
    * @param check called before each request; may throw an exception to end the wait
    */
-  boolean await(Duration timeout, Runnable check) {
+  public boolean await(Duration timeout, Runnable check) {
     long started = System.nanoTime();
     String printed = "";
     int idlePolls = 0;

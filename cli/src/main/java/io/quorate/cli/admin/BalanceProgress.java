@@ -1,4 +1,4 @@
-package io.quorate.cli.local;
+package io.quorate.cli.admin;
 
 import io.quorate.cli.text.MovesText;
 import io.quorate.model.RegionDescriptor;
