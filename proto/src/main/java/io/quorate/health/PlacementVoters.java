@@ -1,6 +1,5 @@
 package io.quorate.health;
 
-import java.util.Set;
 import io.quorate.api.Internal;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -344,10 +344,16 @@ public final class PlacementVoters {
   Set<Long> awaitedStores() {
     int wanted = wantedSize();
     if (wanted > plan.getSize()) {
-      return new PlacementVoters(cluster.toBuilder().setPlacementPlan(plan.toBuilder().setSize(wanted)).build()).awaitedStores();
+      return new PlacementVoters(cluster.toBuilder()
+              .setPlacementPlan(plan.toBuilder().setSize(wanted))
+              .build())
+          .awaitedStores();
     }
     return isShort() && voters.stream().filter(MemberStatus::getUp).count() < target
-        ? Stream.concat(invitee(/* overdue= */ false).stream(), candidates().filter(this::wantsVote)).map(ServerMember::getStoreId).collect(Collectors.toSet())
+        ? Stream.concat(
+                invitee(/* overdue= */ false).stream(), candidates().filter(this::wantsVote))
+            .map(ServerMember::getStoreId)
+            .collect(Collectors.toSet())
         : Set.of();
   }
 

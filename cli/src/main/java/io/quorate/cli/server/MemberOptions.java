@@ -105,7 +105,7 @@ final class MemberOptions {
   @Option(
       names = "--add-placement-driver",
       description =
-          "Add a placement driver to the cluster at each start at which this server has none. Default: false.")
+          "Ask for a vote among the placement drivers if this server has none. Servers receive them in pairs. Default: false.")
   private boolean addPlacement;
 
   @Option(

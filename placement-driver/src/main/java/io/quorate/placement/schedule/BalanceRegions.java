@@ -96,6 +96,8 @@ public final class BalanceRegions implements Scheduler {
     private final double share;
 
     private final boolean onlyFills;
+    private final boolean hasNewStore;
+    private final boolean isRepairing;
 
     /** By store: whether it could fill another one without the limits. Computed on use. */
     private final Map<Integer, Boolean> couldFill = new HashMap<>();
@@ -109,6 +111,10 @@ public final class BalanceRegions implements Scheduler {
       this.plan = new SchedulingPlan(view);
       this.config = config;
       this.onlyFills = onlyFills;
+      isRepairing = view.busy().running().values().stream()
+          .anyMatch(running ->
+              running.kind() == Operator.Kind.REPLICA && !running.copiesFrom(0).isEmpty());
+      hasNewStore = view.stores().stream().anyMatch(store -> store.quota().isNew());
       isolation = new Isolation(view, config);
       imbalance = new Imbalance(plan, config);
       tolerance = tolerance(view, config);
@@ -168,12 +174,10 @@ public final class BalanceRegions implements Scheduler {
     private Iterator<RegionInfo> candidates(int source) {
       int[] held = plan.view().held(source);
       long from = plan.view().round() * stride(held.length);
-      boolean largeFirst =
-          plan.view().stores().stream().anyMatch(store -> store.quota().isNew());
       return IntStream.range(0, Math.min(TRIES_PER_STORE, held.length))
           .mapToObj(at -> plan.view().region(held[(int) ((from + at) % held.length)]))
           .sorted(
-              Comparator.comparing(region -> largeFirst && ClusterView.size(region) <= tolerance))
+              Comparator.comparing(region -> hasNewStore && ClusterView.size(region) <= tolerance))
           .iterator();
     }
 
@@ -206,7 +210,7 @@ public final class BalanceRegions implements Scheduler {
       for (int target : order) {
         StoreView to = plan.store(target);
         // Otherwise chance would decide on the last move to a new store, and maybe much later.
-        double tolerated = to.quota().isNew() ? tolerance / 2 : tolerance;
+        double tolerated = to.quota().isNew() ? tolerance / 2 : toleratedFor(region);
         // Use the greater weight: otherwise a later round could reverse the move.
         double needed = Math.max(
             (ClusterView.size(region) + tolerated)
@@ -220,11 +224,10 @@ public final class BalanceRegions implements Scheduler {
             && isWorthMoving(plan, config, region, source, target)
             && !overshoots(from, to, ClusterView.size(region), config)
             && imbalance.isLoweredBy(region, source, target)) {
-          if (score(to, config) + ClusterView.size(region) * weight(to, config) > share
-              && mustFill(source)) {
+          if (!fills(to, region) && mustFill(source)) {
             return SchedulingDecision.nothing("the stores that lack their share are filled first");
           }
-          String notYet = whyNotYet(region, target);
+          String notYet = whyNotYet(region, source, target);
           if (notYet == null) {
             return new SchedulingDecision.Planned(new Operator(
                 NAME,
@@ -240,6 +243,17 @@ public final class BalanceRegions implements Scheduler {
           + OperatorBuilder.whyNoTarget(plan, config, isolation, others, region));
     }
 
+    /** While a store is new, an old one that has given a large region must wait for it. */
+    private boolean fills(StoreView to, RegionInfo region) {
+      return score(to, config) + ClusterView.size(region) * weight(to, config) <= share
+          && (to.quota().isNew() || !hasNewStore);
+    }
+
+    /** Many moves of small regions would remove a difference that is barely above the tolerance. */
+    private double toleratedFor(RegionInfo region) {
+      return Math.max(tolerance, 1.5 * tolerance - ClusterView.size(region));
+    }
+
     private boolean mustFill(int source) {
       return onlyFills
           || couldFill.computeIfAbsent(
@@ -249,7 +263,13 @@ public final class BalanceRegions implements Scheduler {
                       .planFrom(source));
     }
 
-    private @Nullable String whyNotYet(RegionInfo region, int target) {
+    private @Nullable String whyNotYet(RegionInfo region, int source, int target) {
+      if (isRepairing
+          && !plan.store(target).quota().isNew()
+          && !StoreFilterReason.isLowOnSpace(plan.store(source), config)) {
+        // Those still to come go to the emptiest stores, and may even them out for nothing.
+        return "it waits for the repairs and drains of other regions";
+      }
       if (!isBelowLimit(plan, config, target)) {
         return "the emptier stores have reached region-schedule-limit";
       }

@@ -111,7 +111,9 @@ class MovesSimulation {
     assertThat(cluster.view().stores())
         .allMatch(
             store -> store.tally().replicas() <= most && store.tally().replicas() >= most - 1);
-    assertThat(receivers()).hasSizeLessThanOrEqualTo(2 * 3 * (regions - most));
+    assertThat(receivers())
+        .hasSizeLessThanOrEqualTo(
+            2 * Math.max(3 * (regions - most), (stores - 3) * (3 * regions / stores)));
   }
 
   @Seeds(20)
