@@ -218,18 +218,6 @@ public record ClientConfig(
     return toBuilder().watch(ofWatches).build();
   }
 
-  /** @deprecated use {@link #retriesWrites} */
-  @Deprecated
-  public boolean repeatsWrites() {
-    return retriesWrites;
-  }
-
-  /** @deprecated use {@link #withRetriedWrites} */
-  @Deprecated
-  public ClientConfig withRepeatedWrites(boolean repeats) {
-    return withRetriedWrites(repeats);
-  }
-
   public ClientConfig withRetriedWrites(boolean repeats) {
     return toBuilder().retriesWrites(repeats).build();
   }

@@ -170,12 +170,7 @@ public sealed interface TxnOp extends OperationProperties {
       return (long) prefix.length() + value.length();
     }
 
-    /**
-     * Always throws: the client sends an append with the commit of its transaction.
-     *
-     * @deprecated an append has no such message
-     */
-    @Deprecated
+    /** Always throws: the client sends an append with the commit of its transaction. */
     @Override
     public io.quorate.proto.Operation message() {
       throw new UnsupportedOperationException(

@@ -110,22 +110,6 @@ public final class ForwardingHost implements AutoCloseable {
   }
 
   /**
-   * Same as the other constructor.
-   *
-   * @deprecated use {@link io.quorate.client.migration.EtcdChannel}
-   */
-  @Deprecated
-  public ForwardingHost(
-      QuorateClient client,
-      String address,
-      boolean tls,
-      io.quorate.migration.EtcdChannel old,
-      List<ServerServiceDefinition> cluster,
-      Channel toCluster) {
-    this(client, address, tls, (EtcdChannel) old, cluster, toCluster);
-  }
-
-  /**
    * etcd takes the common name of the connection's certificate as the user of a call without a
    * token. That certificate is the gateway's. With the header of its own JSON gateway, etcd ignores
    * the name.

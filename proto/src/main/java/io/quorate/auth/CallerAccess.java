@@ -77,16 +77,4 @@ public final class CallerAccess {
   public Optional<AuthError> readAll(List<Bytes> keys) {
     return keys.stream().flatMap(key -> read(KeyRange.single(key)).stream()).findFirst();
   }
-
-  /**
-   * For the revocation of a lease, which deletes its keys.
-   *
-   * @deprecated use {@link LeaseAccess#toWrite}
-   */
-  @Deprecated
-  public Optional<AuthError> writeAll(List<Bytes> keys) {
-    return keys.stream()
-        .flatMap(key -> write(KeyRange.single(key), false).stream())
-        .findFirst();
-  }
 }

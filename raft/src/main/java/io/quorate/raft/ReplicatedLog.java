@@ -89,16 +89,6 @@ public interface ReplicatedLog<R> {
   }
 
   /**
-   * Returns the number of proposals without a result in all groups of this store.
-   *
-   * @deprecated has no use in Quorate, and no replacement
-   */
-  @Deprecated
-  default int pendingProposalsOfStore() {
-    return 0;
-  }
-
-  /**
    * Proposes an entry in the given term only. Entries from one thread are appended in the order of
    * the calls.
    *
@@ -114,9 +104,7 @@ public interface ReplicatedLog<R> {
    * call. Then waits until everything committed by that time is applied (Raft dissertation, 6.4).
    * Rounds are shared by calls and groups.
    */
-  default CompletableFuture<ReadPoint> readIndex() {
-    return readBarrier();
-  }
+  CompletableFuture<ReadPoint> readIndex();
 
   /**
    * Same as {@link #readIndex()} for reads that each bring one of these witnesses. It proves the
@@ -126,28 +114,6 @@ public interface ReplicatedLog<R> {
    */
   default CompletableFuture<ReadPoint> readIndex(Set<Witness> witnesses) {
     return readIndex();
-  }
-
-  /**
-   * Same as {@link #readIndex}. An implementation overrides one of the two; otherwise both fail.
-   *
-   * @deprecated use {@link #readIndex}
-   */
-  @Deprecated
-  default CompletableFuture<ReadPoint> readBarrier() {
-    // Released implementations override either method, so neither can be abstract.
-    return overridesReadIndex()
-        ? readIndex()
-        : CompletableFuture.failedFuture(new UnsupportedOperationException(
-            getClass().getName() + " must implement readIndex()"));
-  }
-
-  private boolean overridesReadIndex() {
-    try {
-      return getClass().getMethod("readIndex").getDeclaringClass() != ReplicatedLog.class;
-    } catch (NoSuchMethodException e) {
-      throw new AssertionError("this interface declares readIndex", e);
-    }
   }
 
   /**
@@ -204,12 +170,6 @@ public interface ReplicatedLog<R> {
    * Has no effect unless this replica is the leader. The message may be lost.
    */
   default void sendCommitIndex(long store) {}
-
-  /** @deprecated use {@link #sendCommitIndex} */
-  @Deprecated
-  default void tellCommitted(long store) {
-    sendCommitIndex(store);
-  }
 
   /**
    * Asks another replica to campaign. The future completes when the request was sent;

@@ -60,16 +60,6 @@ public record MemoryBudget(
     }
 
     /**
-     * Returns the total that is sufficient for a small cluster.
-     *
-     * @deprecated has no use in Quorate, and no replacement
-     */
-    @Deprecated
-    public long usualBytes() {
-      return usual * MB;
-    }
-
-    /**
      * Returns the total of a process without a configured one. It is a share of the machine's
      * memory. It is raised to what a small cluster needs if this fits into three quarters of the
      * machine's memory.

@@ -33,10 +33,6 @@ public final class RequestMemory {
 
   public static final Duration DEFAULT_MAX_WAIT = Duration.ofSeconds(5);
 
-  /** @deprecated use {@link #DEFAULT_MAX_WAIT} */
-  @Deprecated
-  public static final Duration DEFAULT_PATIENCE = DEFAULT_MAX_WAIT;
-
   /** The kinds of request memory. */
   public enum Part {
     /** Requests of etcd's API, from their arrival to their response. */
@@ -324,12 +320,6 @@ public final class RequestMemory {
 
   /** Returns how long a request may wait for memory. */
   public Duration maxWait() {
-    return timeout;
-  }
-
-  /** @deprecated use {@link #maxWait} */
-  @Deprecated
-  public Duration patience() {
     return timeout;
   }
 

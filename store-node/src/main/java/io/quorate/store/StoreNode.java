@@ -536,12 +536,10 @@ public final class StoreNode implements AutoCloseable {
   }
 
   /**
-   * Returns the regions of the store.
+   * Returns the regions of the store, for tests and tools of this project.
    *
-   * @deprecated exposes internal types; use a client, {@link #ledRegions} or
-   *     {@link #pendingStartup}
+   * @hidden
    */
-  @Deprecated
   public StoreEngine engine() {
     return engine;
   }

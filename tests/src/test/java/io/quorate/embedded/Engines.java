@@ -7,7 +7,6 @@ import io.quorate.store.StoreNode;
 final class Engines {
   private Engines() {}
 
-  @SuppressWarnings("deprecation")
   static StoreEngine of(StoreNode store) {
     return store.engine();
   }

@@ -42,23 +42,9 @@ public class PutApplyBenchmark {
       return 0;
     }
 
-    /** @deprecated use {@link #gcSafePoint} */
-    @Deprecated
-    @Override
-    public long floor() {
-      return gcSafePoint();
-    }
-
     @Override
     public long lastRevision() {
       return 5;
-    }
-
-    /** @deprecated use {@link #lastRevision} */
-    @Deprecated
-    @Override
-    public long lastStamp() {
-      return lastRevision();
     }
 
     @Override

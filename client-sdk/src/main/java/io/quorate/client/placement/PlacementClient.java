@@ -70,7 +70,7 @@ public final class PlacementClient implements AutoCloseable {
 
   // Confined to the loop.
   private final Set<LeaderCall<?, ?>> open = new HashSet<>();
-  private final List<AutoCloseable> streams = new ArrayList<>();
+  private final List<HeartbeatStream> streams = new ArrayList<>();
 
   private PlacementClient(PlacementClientConfig config, ChannelFactory channels) {
     this.config = config;
@@ -400,18 +400,6 @@ public final class PlacementClient implements AutoCloseable {
     return stream;
   }
 
-  /**
-   * Reports all regions, then their changes, until the returned object or this client is closed.
-   */
-  public AutoCloseable watchRegions(RegionsListener listener) {
-    RegionsStream watch = new RegionsStream(finder, config, loop, listener);
-    loop.execute(() -> {
-      streams.add(watch);
-      watch.start();
-    });
-    return watch;
-  }
-
   /** Fails all pending requests and closes all streams and channels. */
   @Override
   public void close() {
@@ -438,13 +426,7 @@ public final class PlacementClient implements AutoCloseable {
   private void closeOnLoop() {
     List.copyOf(open).forEach(call -> call.fail(LeaderFinder.closedNow()));
     oracle.close();
-    for (AutoCloseable stream : streams) {
-      if (stream instanceof HeartbeatStream heartbeats) {
-        heartbeats.close();
-      } else if (stream instanceof RegionsStream watch) {
-        watch.close();
-      }
-    }
+    streams.forEach(HeartbeatStream::close);
     finder.close();
   }
 

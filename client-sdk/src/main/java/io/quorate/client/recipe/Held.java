@@ -126,12 +126,6 @@ public final class Held implements AutoCloseable {
     return token;
   }
 
-  /** @deprecated use {@link #fencingToken} */
-  @Deprecated
-  public long token() {
-    return fencingToken();
-  }
-
   /**
    * Returns a transaction condition that fails after the ownership was lost. It can be kept: writes
    * of the key under the session's lease do not change it.
@@ -140,12 +134,6 @@ public final class Held implements AutoCloseable {
     return registration != null
         ? registration.condition()
         : Compare.createRevision(key, Relation.EQUAL, token);
-  }
-
-  /** @deprecated use {@link #fencingCondition} */
-  @Deprecated
-  public Compare guard() {
-    return fencingCondition();
   }
 
   /** Returns a future that completes when the ownership is released or lost. It never fails. */

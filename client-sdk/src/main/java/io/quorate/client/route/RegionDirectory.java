@@ -51,9 +51,6 @@ public final class RegionDirectory implements AutoCloseable {
   @GuardedBy("this")
   private boolean lookedUp;
 
-  @GuardedBy("this")
-  private @Nullable AutoCloseable push;
-
   /** A lookup at PD from a key onwards, shared by all callers that wait for it. */
   private static final class Lookup {
     private Bytes from;
@@ -156,19 +153,6 @@ public final class RegionDirectory implements AutoCloseable {
   /** Loads an outdated region again. */
   public CompletableFuture<Void> refresh(RegionDescriptor region) {
     return lookup(region.range().start());
-  }
-
-  /**
-   * Subscribes to all regions and their changes.
-   *
-   * @deprecated a client finds changed regions by errors and lookups, which cost PD nothing while
-   *     the client is idle
-   */
-  @Deprecated
-  public synchronized void startPush() {
-    if (push == null) {
-      push = placement.watchRegions(this::learn);
-    }
   }
 
   @Override

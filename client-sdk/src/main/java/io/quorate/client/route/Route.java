@@ -69,10 +69,4 @@ public record Route(
     }
     throw new IllegalStateException(region + " has no voter");
   }
-
-  /** @deprecated use {@link #nextPeer} */
-  @Deprecated
-  public Peer peerToAsk(int failures) {
-    return nextPeer(failures);
-  }
 }

@@ -2,8 +2,6 @@ package io.quorate.client.transport;
 
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.quorate.api.Internal;
 import io.quorate.auth.ConnectionAccess;
 import java.nio.file.Path;
@@ -96,18 +94,6 @@ public record ListenerTls(
    */
   public ServerCredentials credentials() {
     return GrpcPortTls.credentials(new PortTls(this, UnaryOperator.identity()));
-  }
-
-  /**
-   * Reads the files, and returns the context of a port that sets up TLS itself.
-   *
-   * @param changes of the settings for gRPC
-   * @throws IllegalArgumentException if a file cannot be read or used
-   * @deprecated use {@link PortTls}, which also checks addresses and resumed sessions
-   */
-  @Deprecated
-  public SslContext context(UnaryOperator<SslContextBuilder> changes) {
-    return new PortTls(this, changes).context();
   }
 
   /**

@@ -108,12 +108,6 @@ public record TransportConfig(
         ioThreads, maxMessageBytes, keepAlive, keepAliveTimeout, tls, Optional.of(threads), own);
   }
 
-  /** @deprecated use {@link #withOwn(InProcessEndpoint)} */
-  @Deprecated
-  public TransportConfig withOwn(OwnPort port) {
-    return withOwn(new InProcessEndpoint(port.endpoint(), port.channels()));
-  }
-
   public TransportConfig withOwn(InProcessEndpoint port) {
     return new TransportConfig(
         ioThreads, maxMessageBytes, keepAlive, keepAliveTimeout, tls, shared, Optional.of(port));

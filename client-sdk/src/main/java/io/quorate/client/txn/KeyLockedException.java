@@ -9,8 +9,7 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("deprecation") // the former name stays usable
-public sealed class KeyLockedException extends RuntimeException permits LocksInTheWayException {
+public final class KeyLockedException extends RuntimeException {
   private final transient List<ForeignLock> locks;
 
   public KeyLockedException(List<ForeignLock> locks) {

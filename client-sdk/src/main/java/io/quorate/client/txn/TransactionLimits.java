@@ -50,12 +50,6 @@ public record TransactionLimits(
     }
   }
 
-  /** @deprecated use {@link #maxConcurrentRequests} */
-  @Deprecated
-  public int lanes() {
-    return maxConcurrentRequests;
-  }
-
   /**
    * Returns the defaults: 256 attempts with delays of 2 to 100 ms, lock TTL of 3 s, 20,000 keys, 16
    * MiB in parts of 1 MiB.

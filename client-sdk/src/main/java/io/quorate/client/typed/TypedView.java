@@ -333,25 +333,6 @@ public final class TypedView<K, V> {
   }
 
   /**
-   * Passes the changes of all keys to a listener. An event that a codec cannot decode is logged and
-   * ends the watch, and {@link Watch#done} has the cause.
-   *
-   * @deprecated this listener cannot be told of such an event; use {@link #watch(WatchOptions,
-   *     Consumer, BiConsumer)}
-   */
-  @Deprecated
-  public Watch watch(WatchOptions options, Consumer<Change<K, V>> listener) {
-    return watch(options, listener, (event, cause) -> {
-      LOG.warn(
-          "key={} revision={} cannot be decoded, and the watch ends",
-          event.kv().key(),
-          event.kv().modRevision(),
-          cause);
-      throw cause;
-    });
-  }
-
-  /**
    * Same as {@link #watch(WatchOptions, Consumer, BiConsumer)}, with a listener that also receives
    * the end of the watch.
    */

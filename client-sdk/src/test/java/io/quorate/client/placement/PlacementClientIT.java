@@ -18,12 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -276,19 +273,5 @@ class PlacementClientIT {
         .isInstanceOfSatisfying(
             PlacementException.class,
             failure -> assertThat(failure.code()).isEqualTo(PlacementError.Code.UNAVAILABLE));
-  }
-
-  @Test
-  void aWatchOfRegionsReceivesAllOfThemAndThenChanges() throws Exception {
-    first.enablePush();
-    BlockingQueue<RegionListing> received = new LinkedBlockingQueue<>();
-    AutoCloseable watch = client.watchRegions(received::add);
-
-    assertThat(received.poll(20, TimeUnit.SECONDS))
-        .isNotNull()
-        .matches(listing -> listing.regions().size() == 2);
-    first.push();
-    assertThat(received.poll(20, TimeUnit.SECONDS)).isNotNull();
-    watch.close();
   }
 }

@@ -21,12 +21,9 @@ import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
-import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.RevisionRequest;
 import io.quorate.proto.RevisionResponse;
-import io.quorate.proto.WatchRegionsRequest;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +40,10 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   private volatile int announced;
   private final AtomicInteger lookups = new AtomicInteger();
   private final AtomicInteger oracleMessages = new AtomicInteger();
-  private final List<StreamObserver<RegionsChanged>> watchers = new CopyOnWriteArrayList<>();
   private volatile long term = 5;
   private volatile int leaderPort;
   private volatile boolean silentOracle;
   private volatile boolean silentHeartbeats;
-  private volatile boolean pushes;
   private final AtomicInteger ignoredMemberRequests = new AtomicInteger();
   private final AtomicInteger responsesBeforeFounding = new AtomicInteger();
   private volatile @Nullable PlacementError lookupRefusal;
@@ -124,15 +119,6 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
 
   public void ignoreMemberRequests(int requests) {
     ignoredMemberRequests.set(requests);
-  }
-
-  public void enablePush() {
-    pushes = true;
-  }
-
-  public void push() {
-    RegionsChanged all = changed();
-    watchers.forEach(watcher -> watcher.onNext(all));
   }
 
   private boolean leads() {
@@ -214,21 +200,6 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
         .setTerm(region.term());
     region.leader().ifPresent(leader -> located.setLeader(Wire.peer(leader)));
     return located.build();
-  }
-
-  private RegionsChanged changed() {
-    RegionsChanged.Builder changed = RegionsChanged.newBuilder().setError(error());
-    cluster.regions(KeyRange.ALL).forEach(region -> changed.addRegions(located(region)));
-    cluster.storeDescriptors().forEach(store -> changed.addStores(Wire.store(store)));
-    return changed.build();
-  }
-
-  @Override
-  public void watchRegions(WatchRegionsRequest request, StreamObserver<RegionsChanged> observer) {
-    watchers.add(observer);
-    if (pushes) {
-      observer.onNext(changed());
-    }
   }
 
   @Override

@@ -68,18 +68,6 @@ public final class HttpPort {
         of(tls, protocols, http, ConnectionLimit.OF_PROCESS, UnaryOperator.identity());
   }
 
-  /** @deprecated use {@link #of(Optional, Supplier)} */
-  @Deprecated
-  public static ServerCredentials plaintext(Supplier<? extends ChannelHandler> http) {
-    return of(Optional.empty(), http);
-  }
-
-  /** @deprecated use {@link #of(Optional, Supplier)} */
-  @Deprecated
-  public static ServerCredentials tls(ListenerTls tls, Supplier<? extends ChannelHandler> http) {
-    return of(Optional.of(tls), http);
-  }
-
   /** Installs the first handlers of each connection. Thread-safe. */
   private record Negotiator(
       Optional<PortTls> tls,

@@ -76,12 +76,6 @@ public final class RetentionTracker {
     }
   }
 
-  /** @deprecated use {@link #sample(TimeMap.Sample)} */
-  @Deprecated
-  public void sample(TimeMap.Sample now, long compacted) {
-    sample(now);
-  }
-
   /**
    * Returns the next change for the log. It counts as done and becomes due again after its
    * interval. So a caller that writes one record at a time gets to every change soon.

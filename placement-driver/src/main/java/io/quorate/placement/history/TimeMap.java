@@ -57,17 +57,6 @@ public record TimeMap(List<Sample> samples) {
   }
 
   /**
-   * Same as {@link #with(Sample)}, and removes samples below the compacted revision.
-   *
-   * @deprecated keys with a time to live need the times of compacted revisions; use
-   *     {@link #with(Sample)}
-   */
-  @Deprecated
-  public TimeMap with(Sample sample, long compacted) {
-    return new TimeMap(with(sample).since(compacted));
-  }
-
-  /**
    * Returns the samples from the last one at or below a revision on. That one shows when the
    * revision became outdated.
    */

@@ -247,12 +247,6 @@ public final class OracleHost {
     }
   }
 
-  /** @deprecated use {@link #handleRequests} */
-  @Deprecated
-  public void ask(OracleSink sink, List<RevisionRequest> requests) {
-    handleRequests(sink, requests);
-  }
-
   /** Repeats an extension of the bound whose result was lost. The node calls it periodically. */
   public void tick() {
     extendIfDue();

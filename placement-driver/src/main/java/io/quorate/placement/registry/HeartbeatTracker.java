@@ -6,11 +6,8 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
-import io.quorate.placement.cluster.BootstrapRegion;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.StaleRegionCheck;
-import io.quorate.proto.StoreStats;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -426,60 +423,5 @@ public final class HeartbeatTracker {
   private void put(RegionInfo region) {
     byId.put(region.descriptor().id(), region);
     byStart.put(region.descriptor().range().start(), region);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public void hear(
-      StoreId store, StoreStats stats, Map<RegionId, Long> held, boolean full, long nowNanos) {
-    stores.record(store, stats, held, full, nowNanos);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public void hearDamaged(StoreId store, Map<RegionId, Long> replicas) {
-    stores.recordCorrupt(store, replicas);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public Map<RegionId, Set<Long>> damaged() {
-    return stores.corrupt();
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public long highestHeld() {
-    return stores.highestHeld();
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public List<BootstrapRegion> missing(ClusterImage image, StoreId store, int max) {
-    return stores.missing(image, store, max);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public Optional<StoreStats> stats(StoreId store) {
-    return stores.stats(store);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public boolean wasHeard(StoreId store) {
-    return stores.hasReported(store);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public Duration silence(StoreId store, long nowNanos) {
-    return stores.silence(store, nowNanos);
-  }
-
-  /** @deprecated use {@link #stores} */
-  @Deprecated
-  public List<StoreId> alive(ClusterImage image, LivenessLimits limits, long nowNanos) {
-    return stores.alive(image, limits, nowNanos);
   }
 }

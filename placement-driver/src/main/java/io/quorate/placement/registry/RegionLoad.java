@@ -18,21 +18,18 @@ import org.jspecify.annotations.Nullable;
  * @param samples number of heartbeats that it was taken from
  * @param writtenKeys by clients
  * @param readKeys by clients
- * @param trial deprecated; null in every load that PD derives from heartbeats
  * @param recentBytes read and written bytes of the last heartbeats, not smoothed, the newest last;
  *     since the last change of leader or epoch
  * @param mean over minutes
  * @param splitKey divides the requests in halves; empty if no such key is known
  * @param atLimit whether its store reports that it carries as much as one region may
  */
-@SuppressWarnings("deprecation") // The component trial was released.
 public record RegionLoad(
     double writtenBytes,
     double readBytes,
     int samples,
     double writtenKeys,
     double readKeys,
-    @Nullable LoadSplitTrial trial,
     List<Double> recentBytes,
     MeanLoad mean,
     Bytes splitKey,
@@ -50,19 +47,13 @@ public record RegionLoad(
 
   /** Creates a load that has been constant. */
   public RegionLoad(
-      double writtenBytes,
-      double readBytes,
-      int samples,
-      double writtenKeys,
-      double readKeys,
-      @Nullable LoadSplitTrial trial) {
+      double writtenBytes, double readBytes, int samples, double writtenKeys, double readKeys) {
     this(
         writtenBytes,
         readBytes,
         samples,
         writtenKeys,
         readKeys,
-        trial,
         Collections.nCopies(Math.min(samples, RECENT), writtenBytes + readBytes),
         MeanLoad.constant(writtenBytes, readBytes, samples),
         Bytes.EMPTY,
@@ -72,12 +63,6 @@ public record RegionLoad(
   /** Creates a load of which only the bytes are known. */
   public RegionLoad(double writtenBytes, double readBytes, int samples) {
     this(writtenBytes, readBytes, samples, 0, 0);
-  }
-
-  /** Creates a load without a trial. */
-  public RegionLoad(
-      double writtenBytes, double readBytes, int samples, double writtenKeys, double readKeys) {
-    this(writtenBytes, readBytes, samples, writtenKeys, readKeys, null);
   }
 
   static RegionLoad of(RegionHeartbeat heartbeat, @Nullable RegionInfo before) {
@@ -108,16 +93,7 @@ public record RegionLoad(
 
   private RegionLoad with(List<Double> recent, MeanLoad newMean, Bytes key, boolean limit) {
     return new RegionLoad(
-        writtenBytes,
-        readBytes,
-        samples,
-        writtenKeys,
-        readKeys,
-        trial,
-        recent,
-        newMean,
-        key,
-        limit);
+        writtenBytes, readBytes, samples, writtenKeys, readKeys, recent, newMean, key, limit);
   }
 
   /** Returns the load with the rates of one more heartbeat. */
@@ -130,7 +106,6 @@ public record RegionLoad(
         samples + 1,
         smooth(keysWritten, writtenKeys),
         smooth(keysRead, readKeys),
-        trial,
         recent.subList(Math.max(0, recent.size() - RECENT), recent.size()),
         mean.plus(written, read),
         splitKey,

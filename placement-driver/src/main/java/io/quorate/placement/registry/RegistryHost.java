@@ -18,7 +18,6 @@ import io.quorate.proto.LookupRegionsResponse;
 import io.quorate.proto.PlacementCommand;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RegionHeartbeat;
-import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.ReplicaCheck;
 import io.quorate.proto.StoreStatus;
 import java.time.Duration;
@@ -64,7 +63,6 @@ public final class RegistryHost {
   @GuardedBy("this")
   private final Map<StoreId, StoreLine> lines = new HashMap<>();
 
-  private final RegionWatchers watchers;
   /** Reported region descriptors that are not in the log yet, the newest of each region. */
   private final Map<RegionId, RegionDescriptor> unrecorded = new LinkedHashMap<>();
 
@@ -99,7 +97,6 @@ public final class RegistryHost {
     this.nanoTime = nanoTime;
     this.limits = limits;
     this.metrics = metrics;
-    this.watchers = new RegionWatchers(image, limits.get());
   }
 
   /** Sets the source of commands. */
@@ -135,12 +132,11 @@ public final class RegistryHost {
         .forEach(line ->
             line.sink.send(HeartbeatResponse.newBuilder().setError(error).build()));
     lines.clear();
-    watchers.endAll(error);
   }
 
   /**
-   * Processes a change of the cluster state. Adds new regions, sends their stores the commands to
-   * create them, and publishes changed stores.
+   * Processes a change of the cluster state. Adds new regions, and sends their stores the commands
+   * to create them.
    */
   public synchronized void onImage() {
     if (heartbeatTracker == null) {
@@ -161,8 +157,6 @@ public final class RegistryHost {
     }
     storesReported = now.stores();
     lines.forEach((store, line) -> line.sink.send(response(now, store, line).build()));
-    absorbed.forEach(watchers::offer);
-    watchers.sendAll(heartbeatTracker);
   }
 
   /** Processes and answers a heartbeat. The caller has checked the envelope. */
@@ -182,7 +176,7 @@ public final class RegistryHost {
     metrics.storeBeat();
     List<PlacementCommand> orders = new ArrayList<>();
     int refused = 0;
-    boolean moved = false;
+
     for (RegionHeartbeat heartbeat : request.getRegionsList()) {
       RegionInfo before = heartbeatTracker
           .region(new RegionId(heartbeat.getRegion().getRegionId()))
@@ -192,10 +186,10 @@ public final class RegistryHost {
           heartbeat.getBornList().stream().map(Wire::region).toList();
       HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(region, children, now);
       if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
-        moved |= accepted.moved() || !accepted.others().isEmpty();
+
         heartbeatTracker.ended(heartbeat.getEndedRegionsList());
-        record(region, accepted.moved());
-        accepted.others().forEach(other -> record(other, true));
+        record(region);
+        accepted.others().forEach(this::record);
         orders.addAll(source.heard(store, region));
       } else if (verdict instanceof HeartbeatTracker.Verdict.Refused stale) {
         refused++;
@@ -214,9 +208,6 @@ public final class RegistryHost {
       lines.put(store, line);
     }
     sink.send(response(image.get(), store, line).addAllOrders(orders).build());
-    if (moved) {
-      watchers.sendAll(heartbeatTracker);
-    }
   }
 
   private static Map<RegionId, Long> corruptReplicas(HeartbeatRequest request) {
@@ -243,13 +234,10 @@ public final class RegistryHost {
     return held;
   }
 
-  private void record(RegionInfo region, boolean moved) {
+  private void record(RegionInfo region) {
     RegionDescriptor descriptor = region.descriptor();
     if (!descriptor.equals(image.get().regions().get(descriptor.id()))) {
       unrecorded.put(descriptor.id(), descriptor);
-    }
-    if (moved) {
-      watchers.offer(region);
     }
   }
 
@@ -257,26 +245,6 @@ public final class RegistryHost {
   @SuppressWarnings("ReferenceEquality") // Identity is meant.
   public synchronized void hangUp(ReplySink<HeartbeatResponse> sink) {
     lines.values().removeIf(line -> line.sink == sink);
-  }
-
-  /** Adds a watcher. It receives all regions and then the changes. */
-  public synchronized void watch(ReplySink<RegionsChanged> sink) {
-    if (heartbeatTracker == null) {
-      RegionWatchers.end(sink, notLeader.get());
-    } else {
-      watchers.add(sink, heartbeatTracker);
-    }
-  }
-
-  public synchronized void unwatch(ReplySink<RegionsChanged> sink) {
-    watchers.remove(sink);
-  }
-
-  /** Continues to send to a watcher that is ready again. */
-  public synchronized void onReady(ReplySink<RegionsChanged> sink) {
-    if (heartbeatTracker != null) {
-      watchers.send(sink, heartbeatTracker);
-    }
   }
 
   private HeartbeatResponse.Builder response(ClusterImage now, StoreId store, StoreLine line) {

@@ -12,9 +12,6 @@ import java.util.function.Consumer;
  *
  * @param liveness time without heartbeats after which a store's state changes
  * @param lookupMax regions in one response
- * @param watchPendingMax changed regions that may be queued for one watcher; beyond it the watcher
- *     receives all regions again
- * @param watchersMax watchers of the region map
  * @param ordersMax commands in one heartbeat response; the rest follows in the next responses
  * @param vacancyPatience how long a region's new descriptor waits for reports about the rest of its
  *     former range
@@ -23,20 +20,12 @@ import java.util.function.Consumer;
 public record RegistryLimits(
     LivenessLimits liveness,
     int lookupMax,
-    int watchPendingMax,
-    int watchersMax,
     int ordersMax,
     Duration vacancyPatience,
     Duration staleReplicaAge) {
   public static RegistryLimits defaults() {
     return new RegistryLimits(
-        LivenessLimits.defaults(),
-        1_000,
-        10_000,
-        10_000,
-        256,
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(10));
+        LivenessLimits.defaults(), 1_000, 256, Duration.ofSeconds(30), Duration.ofSeconds(10));
   }
 
   public RegistryLimits withLiveness(LivenessLimits changed) {
@@ -69,21 +58,12 @@ public record RegistryLimits(
   private final class Builder {
     private LivenessLimits liveness = RegistryLimits.this.liveness;
     private int lookupMax = RegistryLimits.this.lookupMax;
-    private int watchPendingMax = RegistryLimits.this.watchPendingMax;
-    private int watchersMax = RegistryLimits.this.watchersMax;
     private int ordersMax = RegistryLimits.this.ordersMax;
     private Duration vacancyPatience = RegistryLimits.this.vacancyPatience;
     private Duration staleReplicaAge = RegistryLimits.this.staleReplicaAge;
 
     RegistryLimits build() {
-      return new RegistryLimits(
-          liveness,
-          lookupMax,
-          watchPendingMax,
-          watchersMax,
-          ordersMax,
-          vacancyPatience,
-          staleReplicaAge);
+      return new RegistryLimits(liveness, lookupMax, ordersMax, vacancyPatience, staleReplicaAge);
     }
   }
 }

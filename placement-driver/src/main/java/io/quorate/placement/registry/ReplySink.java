@@ -6,8 +6,6 @@ package io.quorate.placement.registry;
  * @param <T> type of the messages
  */
 public interface ReplySink<T> {
-  /** Returns whether the receiver keeps up. The registry is notified when it does again. */
-  boolean isReady();
 
   void send(T message);
 

@@ -37,8 +37,6 @@ class PlacementConfigTest {
             new RegistryLimits(
                 new LivenessLimits(Duration.ofSeconds(10), Duration.ofMinutes(30)),
                 1_000,
-                10_000,
-                10_000,
                 256,
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(10)),

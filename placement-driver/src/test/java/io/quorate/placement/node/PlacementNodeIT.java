@@ -22,11 +22,9 @@ import io.quorate.proto.MembersResponse;
 import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RaiseRevisionRequest;
-import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.RenewBarrierRequest;
 import io.quorate.proto.ShowHistoryRequest;
 import io.quorate.proto.ShowHistoryResponse;
-import io.quorate.proto.WatchRegionsRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -171,16 +169,9 @@ class PlacementNodeIT {
       assertThat(early.getMessage()).contains("1 of 2 stores joined");
 
       assertThat(caller.join(0, 102, "h2").getStoreId()).isEqualTo(2);
-      BlockingQueue<RegionsChanged> watched = new LinkedBlockingQueue<>();
-      caller
-          .streams()
-          .watchRegions(
-              WatchRegionsRequest.newBuilder().setEnvelope(caller.envelope()).build(),
-              PlacementCaller.into(watched));
-      assertThat(watched.poll(30, TimeUnit.SECONDS).getStoresList()).hasSize(2);
       caller.heartbeat(2, 102, List.of());
       await().atMost(TIMEOUT).until(() -> node.image().isBootstrapped());
-      assertThat(watched.poll(30, TimeUnit.SECONDS).getRegionsList()).hasSize(2);
+      assertThat(caller.calls().lookupRegions(everything).getRegionsList()).hasSize(2);
 
       HeartbeatResponse orders = caller.heartbeat(1, 101, List.of());
       assertThat(orders.getOrdersList()).hasSize(2);

@@ -23,7 +23,6 @@ import io.quorate.proto.HeartbeatRequest;
 import io.quorate.proto.HeartbeatResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RegionHeartbeat;
-import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import java.time.Duration;
@@ -160,48 +159,15 @@ class RegistryHostTest {
   }
 
   @Test
-  void aSlowWatcherGetsTheNewestStateOnceItReadsAgain() {
-    cluster();
-    SimSink<RegionsChanged> watcher = new SimSink<>();
-    registry.watch(watcher);
-    assertThat(watcher.sent).hasSize(1);
-    assertThat(watcher.last().getRegionsList()).hasSize(2);
-    watcher.ready = false;
-    SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).addRegions(led(first(), 1, 2)).build());
-    registry.beat(sink, heartbeat(2).addRegions(led(first(), 2, 3)).build());
-    assertThat(watcher.sent).hasSize(1);
-    watcher.ready = true;
-    registry.onReady(watcher);
-    assertThat(watcher.sent).hasSize(2);
-    assertThat(watcher.last().getRegionsList())
-        .extracting(region -> region.getLeader().getStoreId())
-        .containsExactly(2L);
-  }
-
-  @Test
-  void unchangedHeartbeatDoesNotNotifyWatchers() {
-    cluster();
-    SimSink<RegionsChanged> watcher = new SimSink<>();
-    registry.watch(watcher);
-    SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).addRegions(led(first(), 1, 2)).build());
-    registry.beat(sink, heartbeat(1).addRegions(led(first(), 1, 2)).build());
-    assertThat(watcher.sent).hasSize(2);
-  }
-
-  @Test
   void deposedLeaderRejectsAllRequests() {
     cluster();
-    SimSink<RegionsChanged> watcher = new SimSink<>();
-    registry.watch(watcher);
+
     SimSink<HeartbeatResponse> sink = new SimSink<>();
     registry.beat(sink, heartbeat(1).build());
     registry.onLeadershipLost(4);
-    assertThat(watcher.completed).as("an old term's end is no news").isFalse();
+    assertThat(registry.isLeading()).as("an old term's end is no news").isTrue();
     registry.onLeadershipLost(5);
-    assertThat(watcher.last().getError()).isEqualTo(NOT_LEADER);
-    assertThat(watcher.completed).isTrue();
+
     assertThat(sink.last().getError()).isEqualTo(NOT_LEADER);
     registry.onLeading(7);
     assertThat(registry.lookup(KeyRange.ALL, 0).getRegionsList())

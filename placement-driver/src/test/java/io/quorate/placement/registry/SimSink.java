@@ -10,11 +10,6 @@ public final class SimSink<T> implements ReplySink<T> {
   boolean completed;
 
   @Override
-  public boolean isReady() {
-    return ready;
-  }
-
-  @Override
   public void send(T message) {
     sent.add(message);
   }

@@ -158,7 +158,6 @@ class CapacitySimulation {
         load.samples(),
         load.writtenKeys(),
         load.readKeys(),
-        /* trial= */ null,
         List.of(),
         load.mean(),
         load.splitKey(),

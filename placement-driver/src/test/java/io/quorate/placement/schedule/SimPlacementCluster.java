@@ -213,7 +213,6 @@ final class SimPlacementCluster {
         load.samples(),
         load.writtenKeys(),
         load.readKeys(),
-        load.trial(),
         load.recentBytes(),
         load.mean(),
         key,

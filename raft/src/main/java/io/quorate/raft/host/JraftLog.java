@@ -124,12 +124,6 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
-  @Deprecated
-  public int pendingProposalsOfStore() {
-    return group.proposals().pendingInHost();
-  }
-
-  @Override
   public CompletableFuture<R> propose(byte[] data, long expectedTerm) {
     Optional<LogException> refusal = refusal(data, expectedTerm);
     if (refusal.isPresent()) {

@@ -209,18 +209,6 @@ public final class RaftHost implements AutoCloseable {
     inbound.setStoreMessageListener(listener);
   }
 
-  /** @deprecated use {@link #setStoreMessageListener} */
-  @Deprecated
-  public void onWord(WordListener listener) {
-    setStoreMessageListener(listener::heard);
-  }
-
-  /** @deprecated use {@link #sendStoreMessage} */
-  @Deprecated
-  public void say(long store, byte[] message) {
-    sendStoreMessage(store, message);
-  }
-
   /** Sends an application message to another store. It may be lost, and arrives at most once. */
   public void sendStoreMessage(long store, byte[] message) {
     if (!closed) {
@@ -266,16 +254,6 @@ public final class RaftHost implements AutoCloseable {
   /** Returns whether a replica of the group is running on this host. */
   public boolean runs(GroupId group) {
     return groups.containsKey(group.value());
-  }
-
-  /**
-   * Returns all groups with Raft state in the database.
-   *
-   * @deprecated has no use in Quorate, and no replacement
-   */
-  @Deprecated
-  public List<GroupId> groupsOnDisk() {
-    return seeds.listGroups();
   }
 
   /** Adds the deletion of a stopped group's log and Raft state to the caller's batch. */

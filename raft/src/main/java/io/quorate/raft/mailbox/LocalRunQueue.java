@@ -57,18 +57,6 @@ public final class LocalRunQueue {
     handle(arrivals, System::nanoTime, 0);
   }
 
-  /** @deprecated use {@link #handle} */
-  @Deprecated
-  public static void togetherHere(Runnable arrivals) {
-    handle(arrivals);
-  }
-
-  /** @deprecated use {@link #handle} */
-  @Deprecated
-  public static void togetherOnLoop(Runnable arrivals) {
-    handle(arrivals);
-  }
-
   static void handle(Runnable arrival, LongSupplier clock, long budgetNanos) {
     LocalRunQueue here = HERE.get();
     if (here.open) {

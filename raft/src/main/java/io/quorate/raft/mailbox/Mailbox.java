@@ -43,13 +43,6 @@ public final class Mailbox<E> extends EventQueue<E> {
     this(capacity, executor, handler, failures, BlockingMode.MAY_BLOCK);
   }
 
-  /** @deprecated pass a {@link BlockingMode} */
-  @Deprecated
-  public Mailbox(
-      int capacity, Executor executor, Handler<E> handler, FailureHandler<E> failures, Pace pace) {
-    this(capacity, executor, handler, failures, pace.mode());
-  }
-
   /**
    * Creates a mailbox with a declared blocking mode. The mode matters only on a
    * {@link MailboxPool}.

@@ -74,12 +74,6 @@ public final class LogWriter {
         owner.onFailure());
   }
 
-  /** @deprecated pass a {@link WriteBatchEncoder} */
-  @Deprecated
-  public void append(BatchBytes batch) {
-    append((WriteBatchEncoder) batch);
-  }
-
   /**
    * Appends the records and returns when they and all earlier writes are durable. Batches of one
    * thread are written in the order of the calls.

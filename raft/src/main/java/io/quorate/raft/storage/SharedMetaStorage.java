@@ -78,17 +78,6 @@ public final class SharedMetaStorage implements RaftMetaStorage {
     return !saving && state.term() == term;
   }
 
-  /**
-   * Returns whether this replica has voted in its current term, or a change that may be a vote
-   * waits for the disk.
-   *
-   * @deprecated has no use in Quorate, and no replacement
-   */
-  @Deprecated
-  public boolean mayHaveVoted() {
-    return saving || state.vote().isPresent();
-  }
-
   /** Returns whether the durable vote of the current term is for this replica. */
   public boolean votedFor(ReplicaId replica) {
     return state.vote().filter(replica::equals).isPresent();

@@ -27,12 +27,6 @@ public final class SnapshotStates {
     this.database = database;
   }
 
-  /** @deprecated pass {@link SnapshotMetadata} */
-  @Deprecated
-  public void save(GroupId group, SnapshotRecord snapshot, byte[] state) {
-    save(group, snapshot.metadata(), state);
-  }
-
   /** Replaces the state and the metadata in one write. Both are durable when the method returns. */
   public void save(GroupId group, SnapshotMetadata snapshot, byte[] state) {
     int family = database.raftFamily().getID();

@@ -16,8 +16,7 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("deprecation") // The former name must stay usable.
-public sealed class WriteBatchEncoder permits BatchBytes {
+public final class WriteBatchEncoder {
   static final int HEADER = 12;
   private static final byte DELETE = 0x4;
   private static final byte PUT = 0x5;

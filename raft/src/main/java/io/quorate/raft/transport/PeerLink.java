@@ -164,23 +164,6 @@ public final class PeerLink {
     confirms.requestConfirmation(request, round, onResponse);
   }
 
-  /** @deprecated pass the round, so that a late request does not replace a newer one */
-  @Deprecated
-  public void confirm(GroupTerm request, Consumer<Boolean> onResponse) {
-    confirm(request, /* round= */ 0, onResponse);
-  }
-
-  /**
-   * Returns whether the store can be reached, and no ReadIndex request has waited for an unusually
-   * long time.
-   *
-   * @deprecated ask all voters, so that a slow one delays nothing
-   */
-  @Deprecated
-  public boolean isPrompt() {
-    return stream.ensure() && confirms.pendingNanos() <= LATE_NANOS + 2 * roundTripNanos();
-  }
-
   /** Returns the measured round-trip time; 0 if it is not known. */
   public long roundTripNanos() {
     return confirms.roundTripNanos();

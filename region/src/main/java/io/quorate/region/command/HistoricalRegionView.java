@@ -34,23 +34,9 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
     return now.gcSafePoint();
   }
 
-  /** @deprecated use {@link #gcSafePoint} */
-  @Deprecated
-  @Override
-  public long floor() {
-    return gcSafePoint();
-  }
-
   @Override
   public long lastRevision() {
     return revision - 1;
-  }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  @Override
-  public long lastStamp() {
-    return lastRevision();
   }
 
   /** Nothing is written through this view. */

@@ -60,12 +60,6 @@ public record IdempotencyKey(
     return client != 0 && sequence != 0;
   }
 
-  /** @deprecated use {@link #isPresent} */
-  @Deprecated
-  public boolean isNamed() {
-    return isPresent();
-  }
-
   /**
    * Returns the oldest {@link #after} of any other key that has not expired. Versions written
    * exactly at the GC safe point still exist, therefore the result may be one below it.

@@ -134,21 +134,9 @@ public record LoggedCommand(
             && refused.refusal().code() != RefusalCode.LOCKED);
   }
 
-  /** @deprecated use {@link #needsDedupeRecord} */
-  @Deprecated
-  public boolean leavesMark(ApplyResult applyResult) {
-    return needsDedupeRecord(applyResult);
-  }
-
   /** Returns whether the command takes a new revision. */
   public static boolean needsRevision(Command command) {
     return !(command instanceof TransactionCommand transaction) || transaction.isStamped();
-  }
-
-  /** @deprecated use {@link #needsRevision} */
-  @Deprecated
-  public static boolean needsStamp(Command command) {
-    return needsRevision(command);
   }
 
   /** Returns whether the command checks locks itself. */
@@ -156,11 +144,5 @@ public record LoggedCommand(
     return command instanceof TransactionCommand
         || command instanceof LeaseCommand
         || command instanceof Append;
-  }
-
-  /** @deprecated use {@link #idempotencyKey} */
-  @Deprecated
-  public IdempotencyKey name() {
-    return idempotencyKey;
   }
 }

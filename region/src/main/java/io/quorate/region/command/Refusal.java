@@ -134,12 +134,6 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
             + "; retry with a new transaction");
   }
 
-  /** @deprecated use {@link #belowGcSafePoint} */
-  @Deprecated
-  public static Refusal belowFloor(long start) {
-    return belowGcSafePoint(start);
-  }
-
   /** The request is invalid, or exceeds a limit that etcd does not have. */
   public static Refusal invalid(String message) {
     return of(RefusalCode.INVALID_ARGUMENT, message);

@@ -18,13 +18,7 @@ public interface RegionView extends VersionSource {
    * Returns the GC safe point: history below it may be missing; 0 if all history is kept. Changes
    * only through the log, so it is the same on every replica.
    */
-  default long gcSafePoint() {
-    return floor();
-  }
-
-  /** @deprecated call {@link #gcSafePoint}; implementations still define this method */
-  @Deprecated
-  long floor();
+  long gcSafePoint();
 
   /**
    * Returns whether the region is frozen for a merge into its left neighbour. It executes no
@@ -37,13 +31,7 @@ public interface RegionView extends VersionSource {
   /**
    * Returns the greatest revision that a command of this region has applied; 0 if there was none.
    */
-  default long lastRevision() {
-    return lastStamp();
-  }
-
-  /** @deprecated call {@link #lastRevision}; implementations still define this method */
-  @Deprecated
-  long lastStamp();
+  long lastRevision();
 
   /**
    * Returns the size up to which a command may list what it takes from stored data: the tombstones

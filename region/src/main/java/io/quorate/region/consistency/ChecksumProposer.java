@@ -27,12 +27,6 @@ public final class ChecksumProposer {
     }
   }
 
-  /** @deprecated compares only versions and locks; pass the feature level */
-  @Deprecated
-  public ChecksumProposer(ReplicatedLog<EntryResult> raft, ConsistencyChecker checker) {
-    this(raft, checker, () -> Protocol.FEATURE_LEVEL);
-  }
-
   /** @param featureLevel returns that of the cluster */
   public ChecksumProposer(
       ReplicatedLog<EntryResult> raft, ConsistencyChecker checker, LongSupplier featureLevel) {

@@ -99,12 +99,6 @@ public final class ConsistencyChecker {
     }
   }
 
-  /** @deprecated covers only versions and locks; use {@link #compute(long, ComputeChecksum)} */
-  @Deprecated
-  public void compute(long index, long revision) {
-    compute(index, new ComputeChecksum(revision));
-  }
-
   /** Starts to compute the checksum of the state at the entry. */
   public void compute(long index, ComputeChecksum request) {
     CompletableFuture<RegionChecksum.Sum> result = new CompletableFuture<>();

@@ -136,8 +136,7 @@ public final class StoreEngine implements AutoCloseable {
         database,
         raft,
         store,
-        new RegionStateMachine.Parts(
-            parts.applyHook(), splits, new MergeCallbacks(), threads.readers(), watchFactory),
+        new RegionStateMachine.Parts(splits, new MergeCallbacks(), threads.readers(), watchFactory),
         background,
         new LifecycleCallbacks(),
         this);
@@ -147,7 +146,6 @@ public final class StoreEngine implements AutoCloseable {
         config.region(),
         config.moves(),
         oracle,
-        parts.permissions(),
         threads.regions(),
         threads.readers(),
         threads.scans(),

@@ -97,12 +97,6 @@ public final class MergeLoop {
             new IllegalArgumentException("region " + left + " is not on this store")));
   }
 
-  /** @deprecated use {@link #onStoreMessage} */
-  @Deprecated
-  public void heard(long from, byte[] bytes) {
-    onStoreMessage(from, bytes);
-  }
-
   /**
    * Receives a message from another store. Returns false if it is not about a merge. Thread-safe.
    */

@@ -36,12 +36,6 @@ public final class ByteReader {
     return new CorruptDataException("corrupt " + what.get() + ": " + reason);
   }
 
-  /** @deprecated use {@link #corrupt} */
-  @Deprecated
-  public IllegalStateException damaged(String why) {
-    return corrupt(why);
-  }
-
   private void need(int bytes) {
     if (bytes < 0 || end - at < bytes) {
       throw corrupt("needs " + bytes + " bytes at " + at + " of " + end);

@@ -71,14 +71,4 @@ public record Version(
   public Optional<Bytes> liveValue() {
     return isLive() ? Optional.of(value) : Optional.empty();
   }
-
-  /**
-   * Returns whether this version was written after the other one.
-   *
-   * @deprecated has no use in Quorate, and no replacement
-   */
-  @Deprecated
-  public boolean isNewerThan(Version other) {
-    return modRevision > other.modRevision || (modRevision == other.modRevision && sub > other.sub);
-  }
 }

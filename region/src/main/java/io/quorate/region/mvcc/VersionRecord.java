@@ -168,10 +168,4 @@ public final class VersionRecord {
   public static int idempotencyHash(long client, long sequence) {
     return Long.hashCode(client + sequence);
   }
-
-  /** @deprecated use {@link #hasIdempotencyKey} */
-  @Deprecated
-  public static boolean isNamed(byte[] record, long client, long sequence) {
-    return hasIdempotencyKey(record, client, sequence);
-  }
 }

@@ -104,10 +104,4 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
     }
     return true;
   }
-
-  /** @deprecated use {@link #isContainedIn} */
-  @Deprecated
-  public boolean liesIn(KeyRange region) {
-    return isContainedIn(region);
-  }
 }

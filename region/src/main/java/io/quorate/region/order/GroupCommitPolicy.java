@@ -72,12 +72,6 @@ public final class GroupCommitPolicy {
     }
   }
 
-  /** @deprecated use {@link #onCompleted} */
-  @Deprecated
-  public void answered(int carried, int waiting, long took, long now) {
-    onCompleted(carried, waiting, took, now);
-  }
-
   private void evaluateDelay(int carried, int waiting) {
     waited = false;
     if (waiting > carried / 2) {

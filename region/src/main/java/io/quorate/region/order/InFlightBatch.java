@@ -30,12 +30,6 @@ public final class InFlightBatch {
     return new InFlightBatch(term, newestKnown + 1, writes);
   }
 
-  /** @deprecated use {@link #awaitingRevisions} */
-  @Deprecated
-  public static InFlightBatch asking(long term, long newestKnown, List<Footprint> writes) {
-    return awaitingRevisions(term, newestKnown, writes);
-  }
-
   /**
    * Creates a batch of commands that take no new revision. Such a batch never blocks reads itself:
    * the locks that it changes do.
@@ -46,12 +40,6 @@ public final class InFlightBatch {
     return inFlightBatch;
   }
 
-  /** @deprecated use {@link #withoutRevisions} */
-  @Deprecated
-  public static InFlightBatch unstamped(long term) {
-    return withoutRevisions(term);
-  }
-
   /** Records the assigned revisions {@code [first, last]}. */
   public void onRevisionsAssigned(long first, long last) {
     if (first < lowest) {
@@ -59,12 +47,6 @@ public final class InFlightBatch {
     }
     lowest = first;
     highest = last;
-  }
-
-  /** @deprecated use {@link #onRevisionsAssigned} */
-  @Deprecated
-  public void stamped(long first, long last) {
-    onRevisionsAssigned(first, last);
   }
 
   public long term() {
@@ -98,11 +80,5 @@ public final class InFlightBatch {
         && lowest <= revision
         && lastRevision < highest
         && touched.intersects(reader);
-  }
-
-  /** @deprecated use {@link #blocks} */
-  @Deprecated
-  public boolean holdsBack(long readTerm, long revision, long appliedRevision, Footprint reader) {
-    return blocks(readTerm, revision, appliedRevision, reader);
   }
 }

@@ -65,10 +65,4 @@ public record ResolvedRevision(
     return new ResolvedRevision(
         numbers.getLong(), numbers.getLong(), numbers.getLong(), numbers.getLong());
   }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  public long lastStamp() {
-    return lastRevision;
-  }
 }

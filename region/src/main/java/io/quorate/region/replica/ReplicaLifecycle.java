@@ -94,20 +94,6 @@ public final class ReplicaLifecycle
   private final MissingReplicaRequests missingReplicaRequests;
   private final ExecutorService thread;
 
-  /** @deprecated pass the store's budget of background work */
-  @Deprecated
-  public ReplicaLifecycle(
-      MoveLimits limits,
-      StoreId self,
-      RaftDatabase database,
-      RaftHost raft,
-      SharedStore store,
-      RegionStateMachine.Parts parts,
-      Engine engine,
-      Object lock) {
-    this(limits, self, database, raft, store, parts, new BackgroundBudget(), engine, lock);
-  }
-
   /**
    * @param limits define how long a replica must be requested, and how often a snapshot
    *     installation is retried

@@ -58,7 +58,6 @@ import java.util.function.Function;
  * Admits or rejects requests, and passes each on to the write, read, lease or transaction path.
  * Runs on the region's mailbox.
  */
-@SuppressWarnings("deprecation") // Released hooks keep working.
 final class AdmissionController {
   /** Number of waiting reads and writes from which background work gets less time. */
   private static final int LONG_QUEUE = 64;
@@ -70,7 +69,7 @@ final class AdmissionController {
   private final RegionHostConfig config;
   private final RequestLimits limits;
   private final Oracle oracle;
-  private final PermissionHook permissions;
+
   private final SpaceGate space;
   private final DeletionAdmission deletionSpace;
   private final WriteSizeCheck sizes;
@@ -107,7 +106,7 @@ final class AdmissionController {
         ? config.requestLimits()
         : config.requestLimits().withPrefixMargin();
     this.oracle = services.oracle();
-    this.permissions = services.permissions();
+
     this.space = services.space();
     this.deletionSpace = new DeletionAdmission(context, space.deletions());
     this.sizes = new WriteSizeCheck(context, services.scanThreads(), limits.bytes());
@@ -515,11 +514,7 @@ final class AdmissionController {
       case NOT_LEADER -> call.fail(context.errors().notLeader());
       case WRONG_EPOCH -> call.fail(context.errors().epochMismatch());
       case OUT_OF_RANGE -> call.fail(context.errors().outOfRange());
-      case ADMITTED -> {
-        recordLoad(call);
-        Optional<Refusal> refusal = permissions.check(call.request());
-        refusal.ifPresent(call::refuse);
-      }
+      case ADMITTED -> recordLoad(call);
     }
     return !call.hasResponded();
   }

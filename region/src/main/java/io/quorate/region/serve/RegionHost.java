@@ -202,12 +202,6 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return context.errors().splitChildren();
   }
 
-  /** @deprecated use {@link #splitChildren} */
-  @Deprecated
-  public List<RegionDescriptor> cutOff() {
-    return splitChildren();
-  }
-
   /** Returns whether this replica is the leader and in service, as far as it knows. */
   @Override
   public boolean leading() {
@@ -359,14 +353,6 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   /** Returns the exact amount of data; empty until the replica is counted. */
   public Optional<RegionCounters> counters() {
     return machine.store().counters();
-  }
-
-  /** @deprecated scans a replica that is not counted yet; use {@link #counters} */
-  @Deprecated
-  public long approximateKeys() {
-    return counters()
-        .map(RegionCounters::keys)
-        .orElseGet(() -> measure(Long.MAX_VALUE).keys());
   }
 
   /** Returns whether the namespace's share of this store's memory has room for a split. */
@@ -583,12 +569,6 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   public long lastRevision() {
     return machine.lastRevision();
-  }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  public long appliedStamp() {
-    return lastRevision();
   }
 
   /** Returns the size of all versions; an estimate until the replica is counted. */

@@ -47,11 +47,10 @@ import org.jspecify.annotations.Nullable;
  * write to storage is followed by its watch events. Runs on the log's apply thread; the counters
  * are thread-safe.
  */
-@SuppressWarnings("deprecation") // Released hooks keep working.
 public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
 
   private final RegionStore store;
-  private final ApplyHook hook;
+
   private final SplitListener splitListener;
   private final MergeListener mergeListener;
   private final ConsistencyChecker consistencyChecker;
@@ -76,31 +75,24 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   /**
    * Dependencies that the store provides.
    *
-   * @param hook receives applied writes
    * @param splitListener receives the regions that a split creates
    * @param mergeListener notified of frozen and merged regions
    * @param readers threads that scan the data for checksums; may reject tasks
    * @param watchFactory creates the watch hub, with resources that all regions of the store share
    */
   public record Parts(
-      ApplyHook hook,
       SplitListener splitListener,
       MergeListener mergeListener,
       Executor readers,
       WatchFactory watchFactory) {
     /** Dependencies without merges and watches. */
-    public Parts(ApplyHook hook, SplitListener splitListener, Executor readers) {
-      this(hook, splitListener, MergeListener.NONE, readers);
+    public Parts(SplitListener splitListener, Executor readers) {
+      this(splitListener, MergeListener.NONE, readers);
     }
 
     /** Dependencies without watches, for tests. */
-    public Parts(
-        ApplyHook hook,
-        SplitListener splitListener,
-        MergeListener mergeListener,
-        Executor readers) {
+    public Parts(SplitListener splitListener, MergeListener mergeListener, Executor readers) {
       this(
-          hook,
           splitListener,
           mergeListener,
           readers,
@@ -110,15 +102,18 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   public RegionStateMachine(RegionStore store, Parts parts) {
     this.store = store;
-    this.hook = parts.hook();
+
     this.splitListener = parts.splitListener();
     this.mergeListener = parts.mergeListener();
 
     this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::damaged);
     this.watchers = parts.watchFactory().hub(store, reason -> onFailure(reason));
-    // A hook receives a list of all mutations.
-    long writeBytes = hook.equals(ApplyHook.NONE) ? store.applyBytes() : Long.MAX_VALUE;
-    this.applier = new EntryApplier(store, writeBytes, new EntryApplier.Listener() {
+    this.applier = new EntryApplier(store, store.applyBytes(), applyListener());
+  }
+
+  /** Returns what passes each write on to the watchers and the host. */
+  EntryApplier.Listener applyListener() {
+    return new EntryApplier.Listener() {
       @Override
       public void onVisible(ApplySession session) {
         publish(session);
@@ -128,7 +123,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       public void onApplied(ApplySession session) {
         notifyHost(session);
       }
-    });
+    };
   }
 
   /** Sets the listener for corrupt data, such as a checksum that differs from the leader's. */
@@ -359,7 +354,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       // The last revision may now come from the right region. Without this call, later resolved
       // revisions would take effect only after the next write.
       watchers.applied(store.lastRevision(), List.of(), List.of(), PreviousVersions.UNKNOWN);
-      hook.merged(done.region(), right);
+
       mergeListener.ended(right.id(), done.region());
     }
     if (attached != null) {
@@ -418,7 +413,6 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     session.restores().forEach(watchers::restored);
     watchers.applied(
         store.lastRevision(), events, session.unlistedChanges(), session.previousVersions());
-    hook.applied(store.descriptor(), store.appliedIndex(), events);
   }
 
   @Override

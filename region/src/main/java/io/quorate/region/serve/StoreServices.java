@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
  * @param config limits for each region
  * @param moves limits for moving replicas
  * @param oracle revision oracle
- * @param permissions checks each request at admission
  * @param regionThreads run the mailboxes
  * @param readerThreads run range reads; may reject tasks
  * @param scanThreads run the slices of long range reads; may reject tasks
@@ -32,12 +31,10 @@ import java.util.function.LongSupplier;
  * @param background limits background work while clients are active
  * @param active the replicas that timers must visit
  */
-@SuppressWarnings("deprecation") // Released hooks keep working.
 public record StoreServices(
     RegionHostConfig config,
     MoveLimits moves,
     Oracle oracle,
-    PermissionHook permissions,
     Executor regionThreads,
     Executor readerThreads,
     Executor scanThreads,
@@ -57,7 +54,6 @@ public record StoreServices(
       RegionHostConfig config,
       MoveLimits moves,
       Oracle oracle,
-      PermissionHook permissions,
       Executor regionThreads,
       Executor readerThreads,
       Executor scanThreads,
@@ -72,7 +68,6 @@ public record StoreServices(
         config,
         moves,
         oracle,
-        permissions,
         regionThreads,
         readerThreads,
         scanThreads,

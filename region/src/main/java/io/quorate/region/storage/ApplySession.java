@@ -294,12 +294,6 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return leaseChanges(LeaseChange.Home.class);
   }
 
-  /** @deprecated use {@link #ownedLeases} */
-  @Deprecated
-  public List<LeaseChange.Home> homes() {
-    return ownedLeases();
-  }
-
   /** Returns the changes of the index of keys with a time to live, in order. */
   public List<LeaseChange.Expiry> expiries() {
     return leaseChanges(LeaseChange.Expiry.class);
@@ -481,13 +475,6 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return before.gcSafePoint();
   }
 
-  /** @deprecated use {@link #gcSafePoint} */
-  @Deprecated
-  @Override
-  public long floor() {
-    return gcSafePoint();
-  }
-
   @Override
   public boolean isFrozen() {
     return before.merge().isFrozen();
@@ -496,13 +483,6 @@ public final class ApplySession implements RegionView, AutoCloseable {
   @Override
   public long lastRevision() {
     return position.lastRevision();
-  }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  @Override
-  public long lastStamp() {
-    return lastRevision();
   }
 
   @Override

@@ -185,15 +185,6 @@ public final class RangeCompactor {
   }
 
   /**
-   * @deprecated does not notice the end of moves; use {@link #limitBlobGarbage(long, long,
-   *     Runnable)}
-   */
-  @Deprecated
-  public void limitBlobGarbage() {
-    limitBlobGarbage(shortage.get().orElse(Long.MAX_VALUE), /* now= */ 0, this::revealBlobGarbage);
-  }
-
-  /**
    * Starts or stops the rewriting of blob files. Must be called about once a second.
    *
    * @param now monotonic time in nanoseconds

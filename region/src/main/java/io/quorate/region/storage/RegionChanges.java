@@ -264,12 +264,6 @@ public final class RegionChanges {
     });
   }
 
-  /** @deprecated use {@link #advanceGcSafePoint} */
-  @Deprecated
-  public void advanceFloor(long index, long term, AdvanceGcSafePoint entry) {
-    advanceGcSafePoint(index, term, entry);
-  }
-
   private void advanceGcSafePointAlone(long index, long term, AdvanceGcSafePoint entry) {
     RegionStore.State before = region.state();
     if (before.merge().isFrozen()) {

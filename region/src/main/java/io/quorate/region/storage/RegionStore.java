@@ -8,7 +8,6 @@ import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
-import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
@@ -99,12 +98,6 @@ public final class RegionStore {
     return new Shape(now.descriptor(), now.grownAt(), now.merge().isFrozen(), now.locks());
   }
 
-  /** @deprecated use {@link #epochState} */
-  @Deprecated
-  public Shape shape() {
-    return epochState();
-  }
-
   /** Returns the region's replicated merge state. */
   public MergeState mergeState() {
     return state.merge();
@@ -150,21 +143,9 @@ public final class RegionStore {
     return state.oldestReadable();
   }
 
-  /** @deprecated use {@link #gcSafePoint} */
-  @Deprecated
-  public long floor() {
-    return gcSafePoint();
-  }
-
   /** Returns the greatest revision applied so far; 0 if there was none. */
   public long lastRevision() {
     return state.position().lastRevision();
-  }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  public long lastStamp() {
-    return lastRevision();
   }
 
   /**
@@ -270,12 +251,6 @@ public final class RegionStore {
         : ReadEvaluator.lockConflict(now, List.of(KeyRange.single(key)), Long.MAX_VALUE, past);
   }
 
-  /** @deprecated use {@link #lockConflict} */
-  @Deprecated
-  public Optional<Refusal> obstacle(Bytes key, List<TxnId> past) {
-    return lockConflict(key, past);
-  }
-
   /** Starts a range read on the current state, see {@link ReadEvaluator#read}. */
   public RangeEvaluation begin(
       RangeQuery query, long current, long compacted, MvccReader.Bounds bounds, List<TxnId> past) {
@@ -321,16 +296,6 @@ public final class RegionStore {
     if (!replaced) {
       throw new IOException(descriptor() + " was merged into its left neighbour");
     }
-  }
-
-  /**
-   * Makes all later reads invalid.
-   *
-   * @deprecated {@link #end} does this
-   */
-  @Deprecated
-  public void retire() {
-    guard.retire();
   }
 
   /** Returns whether the replica's data is, or is about to be, removed for good. Does not block. */
@@ -463,12 +428,6 @@ public final class RegionStore {
     return versions.indexedVersion(change);
   }
 
-  /** @deprecated use {@link #indexedVersion} */
-  @Deprecated
-  public Version noted(NotedChange change) {
-    return indexedVersion(change);
-  }
-
   public ChangeReader changeReader() {
     return new ChangeReader(store, this);
   }
@@ -515,12 +474,6 @@ public final class RegionStore {
 
   public ReplicaLeases leaseRecords() {
     return summary.leases();
-  }
-
-  /** @deprecated use {@link ReplicaLeases#owned} */
-  @Deprecated
-  public List<LeaseRecord> homes(KeyRange range, int limit) {
-    return leaseRecords().owned(range, limit);
   }
 
   /** Returns the memory that the leases and locks of all regions of the store share. */

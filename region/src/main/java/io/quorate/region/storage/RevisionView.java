@@ -30,13 +30,6 @@ record RevisionView(
     return Math.max(state.gcSafePoint(), compacted);
   }
 
-  /** @deprecated use {@link #gcSafePoint} */
-  @Deprecated
-  @Override
-  public long floor() {
-    return gcSafePoint();
-  }
-
   /** Nothing is written through this view, so it needs no list of tombstones. */
   @Override
   public long writeBudget() {
@@ -51,13 +44,6 @@ record RevisionView(
   @Override
   public long lastRevision() {
     return state.position().lastRevision();
-  }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  @Override
-  public long lastStamp() {
-    return lastRevision();
   }
 
   @Override

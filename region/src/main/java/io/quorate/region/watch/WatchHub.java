@@ -108,23 +108,6 @@ public final class WatchHub {
     return watchers.needsResolvedRevision();
   }
 
-  /** @deprecated use {@link #needsResolvedRevision} */
-  @Deprecated
-  public boolean isAsked() {
-    return needsResolvedRevision();
-  }
-
-  /**
-   * Called on the apply thread after a batch was applied and is readable.
-   *
-   * @param newIndex has no effect: one log entry may need several writes
-   * @deprecated use {@link #applied(long, List, List, PreviousVersions)}
-   */
-  @Deprecated
-  public void applied(long newIndex, long lastAppliedRevision, List<Mutation> mutations) {
-    applied(lastAppliedRevision, mutations, List.of(), PreviousVersions.UNKNOWN);
-  }
-
   /**
    * Called on the apply thread after each write has become readable.
    *

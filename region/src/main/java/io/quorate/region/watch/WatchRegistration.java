@@ -51,10 +51,4 @@ public final class WatchRegistration {
   public void reject(RegionError error) {
     connection.onRejected(cursor, error);
   }
-
-  /** @deprecated use {@link #reject} */
-  @Deprecated
-  public void turnAway(RegionError error) {
-    reject(error);
-  }
 }

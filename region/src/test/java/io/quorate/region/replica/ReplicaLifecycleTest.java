@@ -26,7 +26,6 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Put;
 import io.quorate.region.membership.MoveLimits;
-import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.storage.Entries;
@@ -55,7 +54,6 @@ import org.rocksdb.WriteBatch;
  * Recovery of a replica after a crash or a failure during its creation or removal, on a real
  * database.
  */
-@SuppressWarnings("deprecation") // The constructors take hooks.
 class ReplicaLifecycleTest {
   static final RegionId REGION = new RegionId(7);
   static final GroupId GROUP = new GroupId(7);
@@ -386,7 +384,7 @@ class ReplicaLifecycleTest {
   }
 
   private static RegionStateMachine.Parts parts() {
-    return new RegionStateMachine.Parts(ApplyHook.NONE, NoSplitListener.INSTANCE, Runnable::run);
+    return new RegionStateMachine.Parts(NoSplitListener.INSTANCE, Runnable::run);
   }
 
   /** Creates the region with its log and one key, and a neighbour with one key. */

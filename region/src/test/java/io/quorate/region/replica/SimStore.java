@@ -18,7 +18,6 @@ import io.quorate.region.command.MergeState;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.merge.MergeListener;
-import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.HeldBackLog;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.split.SplitListener;
@@ -52,7 +51,6 @@ final class SimStore implements ReplicaRunner, SplitListener, SplitGroupSeeder, 
   private final SteppedThread splits = new SteppedThread();
   private final List<SteppedThread> threads = new ArrayList<>(List.of(splits));
 
-  @SuppressWarnings("deprecation") // The parts take a hook.
   SimStore(MoveCluster cluster, StoreId id, TestStore disk) {
     this.cluster = cluster;
     this.id = id;
@@ -65,7 +63,7 @@ final class SimStore implements ReplicaRunner, SplitListener, SplitGroupSeeder, 
         disk.database(),
         raft,
         disk.store(),
-        new RegionStateMachine.Parts(ApplyHook.NONE, this, this, Runnable::run),
+        new RegionStateMachine.Parts(this, this, Runnable::run),
         new BackgroundBudget(),
         new ReplicaLifecycleTest.Recorder(new AtomicReference<>(), new AtomicInteger()),
         new Object(),

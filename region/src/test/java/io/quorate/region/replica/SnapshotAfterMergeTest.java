@@ -26,7 +26,6 @@ import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.merge.MergeListener;
-import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.storage.ChangeRevision;
@@ -49,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
 /** A store misses a merge and then receives a snapshot of the merged region. */
-@SuppressWarnings("deprecation") // The constructors take hooks.
 class SnapshotAfterMergeTest {
   private static final RegionId LEFT = new RegionId(7);
   private static final RegionId RIGHT = new RegionId(8);
@@ -120,8 +118,7 @@ class SnapshotAfterMergeTest {
         disk.store(),
         new RangeClaims(disk.store()),
         new SnapshotInstaller(disk.store(), disk.database()),
-        new RegionStateMachine.Parts(
-            ApplyHook.NONE, NoSplitListener.INSTANCE, new Endings(), Runnable::run),
+        new RegionStateMachine.Parts(NoSplitListener.INSTANCE, new Endings(), Runnable::run),
         new BackgroundBudget(),
         new NoOutcome());
   }

@@ -38,7 +38,6 @@ import org.rocksdb.WriteBatch;
  * One region with this replica as leader. Everything runs on the test's thread, and its log does
  * nothing by itself.
  */
-@SuppressWarnings("deprecation") // The constructors take hooks.
 final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;
   final RegionHost host;
@@ -60,8 +59,7 @@ final class LoneRegion implements AutoCloseable {
   LoneRegion(Path directory) {
     disk = new TestStore(directory, SharedStoreConfig.defaults());
     RegionStateMachine machine = new RegionStateMachine(
-        disk.create(1, KeyRange.ALL),
-        new RegionStateMachine.Parts(ApplyHook.NONE, new Unstarted(), Runnable::run));
+        disk.create(1, KeyRange.ALL), new RegionStateMachine.Parts(new Unstarted(), Runnable::run));
     log = new HeldBackLog(new ReplicaId(1, 1), machine);
     host = RegionHost.start(around(), machine, log);
     log.lead();
@@ -102,7 +100,6 @@ final class LoneRegion implements AutoCloseable {
         RegionHostConfig.defaults(),
         MoveLimits.defaults(),
         oracle,
-        PermissionHook.ALLOW_ALL,
         Runnable::run,
         Runnable::run,
         task -> scans.execute(task),

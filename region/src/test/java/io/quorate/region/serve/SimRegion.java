@@ -43,7 +43,6 @@ import org.rocksdb.WriteBatch;
  * One region with replicas on three stores, with a simulated log and oracle. The data is in real
  * databases, which many runs share; each run has its own keys.
  */
-@SuppressWarnings("deprecation") // The constructors take hooks.
 final class SimRegion {
   private static final AtomicLong LAST_ID = new AtomicLong();
   private static final long TICK_NANOS = 50_000_000;
@@ -125,8 +124,7 @@ final class SimRegion {
     SharedStore shared = shared(store);
     RegionStateMachine machine = new RegionStateMachine(
         shared.open(descriptor.id()),
-        new RegionStateMachine.Parts(
-            ApplyHook.NONE, NoSplitListener.INSTANCE, disk.untilCrash(scheduler)));
+        new RegionStateMachine.Parts(NoSplitListener.INSTANCE, disk.untilCrash(scheduler)));
     TestStore.count(shared);
     int life = lives.merge(store, 1, Integer::sum);
     SimOracle.Port port = oracle.port(machine.lastRevision());
@@ -134,7 +132,6 @@ final class SimRegion {
         config,
         MoveLimits.defaults(),
         port,
-        PermissionHook.ALLOW_ALL,
         disk.untilCrash(scheduler),
         disk.untilCrash(task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),
         disk.untilCrash(task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),

@@ -79,7 +79,6 @@ import org.rocksdb.WriteBatch;
  * A part of the keyspace on three stores. It starts as one region, which is then split and merged.
  * Logs and oracle are simulated.
  */
-@SuppressWarnings("deprecation") // The constructors take hooks.
 final class SimRegions {
   /**
    * Ids are part of keys, and so of the order in hash tables. They must not depend on the tests
@@ -246,7 +245,6 @@ final class SimRegions {
     RegionStateMachine machine = new RegionStateMachine(
         region,
         new RegionStateMachine.Parts(
-            ApplyHook.NONE,
             new SimSplitListener(store),
             new SimEndings(store),
             inThisLife(store, task -> scheduler.after(1000, task)),
@@ -256,7 +254,6 @@ final class SimRegions {
         config,
         MoveLimits.defaults(),
         port,
-        PermissionHook.ALLOW_ALL,
         inThisLife(store, scheduler),
         inThisLife(store, task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),
         inThisLife(store, task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),

@@ -22,6 +22,8 @@ import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.PrimaryTxnCommand;
 import io.quorate.region.merge.MergeListener;
 import io.quorate.region.order.ResolvedRevision;
+import io.quorate.region.storage.ApplySession;
+import io.quorate.region.storage.EntryApplier;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.TestStore;
@@ -75,7 +77,9 @@ class WatchDuringApplyTest {
       }
 
       // A follower applies together what its leader has applied before and after revision 20.
-      machine.apply(
+      apply(
+          machine,
+          store,
           List.of(entry(store, 2, 0, PREWRITE), entry(store, 3, 30, Put.of(BORDER, BORDER))));
       serve();
       assertThat(responses).allMatch(response -> response.getResolved() < 20);
@@ -99,7 +103,9 @@ class WatchDuringApplyTest {
           .watchers()
           .resolved(new ResolvedRevision(store.descriptor().epoch().version(), 5, 1, 0));
 
-      machine.apply(
+      apply(
+          machine,
+          store,
           List.of(entry(store, 2, 0, PREWRITE), entry(store, 3, 30, Put.of(BORDER, BORDER))));
       serve();
 
@@ -135,16 +141,29 @@ class WatchDuringApplyTest {
     }
   }
 
-  @SuppressWarnings("deprecation") // The hook runs between the events and the locks of a write.
   private RegionStateMachine machine(RegionStore store) {
     return new RegionStateMachine(
         store,
         new RegionStateMachine.Parts(
-            (region, index, mutations) -> serve(),
-            NoSplitListener.INSTANCE,
-            MergeListener.NONE,
-            Runnable::run,
-            watches));
+            NoSplitListener.INSTANCE, MergeListener.NONE, Runnable::run, watches));
+  }
+
+  /** Applies the entries, and serves the watchers between the events and the locks of the write. */
+  private void apply(RegionStateMachine machine, RegionStore store, List<LogEntry> entries) {
+    EntryApplier.Listener listener = machine.applyListener();
+    new EntryApplier(store, store.applyBytes(), new EntryApplier.Listener() {
+          @Override
+          public void onVisible(ApplySession session) {
+            listener.onVisible(session);
+            serve();
+          }
+
+          @Override
+          public void onApplied(ApplySession session) {
+            listener.onApplied(session);
+          }
+        })
+        .apply(entries, Long.MAX_VALUE);
   }
 
   private static LogEntry entry(RegionStore store, long index, long revision, Command command) {

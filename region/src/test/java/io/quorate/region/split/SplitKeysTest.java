@@ -9,12 +9,9 @@ import io.quorate.region.storage.RegionCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 
-final @SuppressWarnings("deprecation") // Released classes keep working.
-class SplitKeysTest {
+final class SplitKeysTest {
   private static final SplitLimits LIMITS = new SplitLimits(100_000, 1_000, 100, 10_000);
 
   private static Bytes key(int number) {
@@ -96,110 +93,6 @@ class SplitKeysTest {
     }
     assertThat(LoadSplit.choose(KeyRange.ALL, one)).isEmpty();
     assertThat(LoadSplit.choose(KeyRange.ALL, wide)).isEmpty();
-  }
-
-  @Test
-  void onlyARegionThatStaysHotIsSplit() {
-    LoadSample sample = new LoadSample(1);
-    LoadHistory history = new LoadHistory();
-    Optional<Bytes> key = Optional.empty();
-    for (int check = 1; check <= 2 * LoadHistory.HOT_CHECKS; check++) {
-      // One check in the middle finds the region cool, so the count starts again.
-      int requests = check == LoadHistory.HOT_CHECKS ? 10 : 300;
-      for (int i = 0; i < requests; i++) {
-        int place = sample.note(10);
-        if (place >= 0) {
-          sample.keep(place, KeyRange.single(key(i)));
-        }
-      }
-      key = history.look(KeyRange.ALL, sample.take(), 1.0, LIMITS);
-      assertThat(key.isPresent()).isEqualTo(check == 2 * LoadHistory.HOT_CHECKS);
-    }
-    assertThat(key.orElseThrow()).isBetween(key(75), key(225));
-  }
-
-  private static Optional<Bytes> check(LoadHistory history, int requests) {
-    List<KeyRange> samples = new ArrayList<>();
-    for (int i = 0; i < 20; i++) {
-      samples.add(KeyRange.single(key(i)));
-    }
-    return history.look(KeyRange.ALL, new LoadSample.Window(requests, 0, samples), 1.0, LIMITS);
-  }
-
-  private static int checksUntilSplit(LoadHistory history, int requests) {
-    for (int check = 1; check <= 5 * LoadHistory.HOT_CHECKS; check++) {
-      if (check(history, requests).isPresent()) {
-        return check;
-      }
-    }
-    return 0;
-  }
-
-  @Test
-  void aPartIsSplitAgainOnlyIfTheLastSplitRaisedTheThroughput() {
-    LoadHistory whole = new LoadHistory();
-    assertThat(checksUntilSplit(whole, 400)).isEqualTo(LoadHistory.HOT_CHECKS);
-    assertThat(checksUntilSplit(whole.afterSplit(), 200)).isZero();
-    assertThat(checksUntilSplit(whole.afterSplit(), 300)).isEqualTo(LoadHistory.HOT_CHECKS);
-  }
-
-  @Test
-  void regionWhoseSplitWasUndoneIsSplitAgainOnlyWithMoreLoad() {
-    LoadHistory whole = new LoadHistory();
-    assertThat(checksUntilSplit(whole, 400)).isEqualTo(LoadHistory.HOT_CHECKS);
-    LoadHistory part = whole.afterSplit();
-    KeyRange half = KeyRange.of(key(10), key(20));
-    part.look(half, new LoadSample.Window(200, 0, List.of()), 1.0, LIMITS);
-    assertThat(checksUntilSplit(part, 400)).isZero();
-    assertThat(checksUntilSplit(part, 600)).isPositive();
-  }
-
-  @Test
-  void newLoadAfterAnIdlePeriodIsEvaluatedAgain() {
-    LoadHistory whole = new LoadHistory();
-    assertThat(checksUntilSplit(whole, 400)).isEqualTo(LoadHistory.HOT_CHECKS);
-    LoadHistory part = whole.afterSplit();
-    assertThat(checksUntilSplit(part, 200)).isZero();
-    assertThat(check(part, 10)).isEmpty();
-    assertThat(checksUntilSplit(part, 200)).isEqualTo(LoadHistory.HOT_CHECKS);
-  }
-
-  @Test
-  void loadIsSpreadOnlyToAStoreWithAnIdleProcessor() {
-    assertThat(SpareProcessors.exist(List.of())).isFalse();
-    assertThat(SpareProcessors.exist(List.of(OptionalDouble.of(0.1), OptionalDouble.of(0.9))))
-        .isFalse();
-    assertThat(SpareProcessors.exist(List.of(OptionalDouble.of(0.1), OptionalDouble.of(3))))
-        .isTrue();
-    assertThat(SpareProcessors.exist(List.of(OptionalDouble.of(0.1), OptionalDouble.empty())))
-        .as("a store of an older version")
-        .isTrue();
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void historyThatGrowsIsMeasuredEverLessOften() {
-    SizeHistory history = new SizeHistory();
-    KeySizeHistogram live = data(100, 1, 100);
-    int measured = 0;
-    for (long stored = 10_000; stored < 100_000_000; stored += 10_000) {
-      if (history.isDue(stored, 100, LIMITS)) {
-        history.measured(live, stored);
-        measured++;
-      }
-    }
-    assertThat(measured).isBetween(10, 20);
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void newKeysAreMeasuredSoon() {
-    SizeHistory history = new SizeHistory();
-    assertThat(history.isDue(99_999, 999, LIMITS)).isFalse();
-    assertThat(history.isDue(1_000_000, 100, LIMITS)).isTrue();
-    history.measured(data(100, 1, 100), 1_000_000);
-    assertThat(history.isDue(1_001_000, 110, LIMITS)).isFalse();
-    assertThat(history.isDue(1_010_000, 170, LIMITS)).isTrue();
   }
 
   @Test

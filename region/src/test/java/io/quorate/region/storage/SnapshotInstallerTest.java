@@ -262,15 +262,14 @@ class SnapshotInstallerTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // A released method keeps working.
   void readersOfARetiredReplicaFailAndReleaseTheirMemory() {
     Bytes key = Bytes.utf8("k1");
     try (TestStore store = open("from")) {
       RegionStore region = store.create(7, RANGE);
       put(region, 2, "k1", "old");
       store.store().forget(RANGE);
-      region.retire();
-      region.retire();
+      region.guard().retire();
+      region.guard().retire();
       assertThat(region.isWholeSince(region.readMark())).isFalse();
       assertThat(region.newest(key).isLive()).isTrue();
       assertThat(store.store().cache().get(key)).isNull();

@@ -31,7 +31,6 @@ final class RelayRules {
           PlacementServiceGrpc.getMembersMethod(),
           PlacementServiceGrpc.getOracleMethod(),
           PlacementServiceGrpc.getLookupRegionsMethod(),
-          PlacementServiceGrpc.getWatchRegionsMethod(),
           PlacementServiceGrpc.getListStoresMethod(),
           AuthPlacementGrpc.getLogInMethod(),
           AuthPlacementGrpc.getAdministerMethod())

@@ -141,7 +141,6 @@ class RegionCheckIT {
     return new Ended(exitCode, out.toString());
   }
 
-  @SuppressWarnings("deprecation")
   private RaftDatabase followerDatabase() {
     return followerStore().engine().database();
   }

@@ -276,7 +276,6 @@ final class ModelCluster implements AutoCloseable {
     network.close();
   }
 
-  @SuppressWarnings("deprecation")
   StoreEngine engine(int store) {
     return store(store).engine();
   }

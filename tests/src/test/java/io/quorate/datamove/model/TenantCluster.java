@@ -131,7 +131,6 @@ final class TenantCluster implements AutoCloseable {
     return headers;
   }
 
-  @SuppressWarnings("deprecation")
   void assertHealthy() {
     StoreNode store = processes.store(1).orElseThrow();
     assertThat(store.failure().getNow("")).as("failure of the store").isEmpty();

@@ -65,7 +65,6 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
       Map.entry(PlacementServiceGrpc.getMembersMethod().getFullMethodName(), Level.OPEN),
       Map.entry(PlacementServiceGrpc.getOracleMethod().getFullMethodName(), Level.USER),
       Map.entry(PlacementServiceGrpc.getLookupRegionsMethod().getFullMethodName(), Level.USER),
-      Map.entry(PlacementServiceGrpc.getWatchRegionsMethod().getFullMethodName(), Level.USER),
       Map.entry(PlacementServiceGrpc.getListStoresMethod().getFullMethodName(), Level.USER),
       Map.entry(LoadHistoryGrpc.getShowLoadMethod().getFullMethodName(), Level.DEFAULT_USER),
       Map.entry(NamespaceAdminGrpc.getListNamespacesMethod().getFullMethodName(), Level.USER),

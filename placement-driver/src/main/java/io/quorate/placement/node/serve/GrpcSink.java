@@ -46,11 +46,6 @@ class GrpcSink<T> implements ReplySink<T> {
   }
 
   @Override
-  public final boolean isReady() {
-    return out.isReady();
-  }
-
-  @Override
   public synchronized void send(T message) {
     if (!closed) {
       out.onNext(message);
@@ -64,9 +59,6 @@ class GrpcSink<T> implements ReplySink<T> {
       out.onCompleted();
     }
   }
-
-  /** Called when the receiver keeps up again. */
-  protected void onReady() {}
 
   /** Called when the stream is cancelled. */
   protected void onGone() {}
@@ -87,6 +79,5 @@ class GrpcSink<T> implements ReplySink<T> {
     if (owed) {
       out.request(1);
     }
-    onReady();
   }
 }

@@ -42,9 +42,7 @@ import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementServiceGrpc;
-import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.ServerMember;
-import io.quorate.proto.WatchRegionsRequest;
 import io.quorate.raft.Leadership;
 import java.time.Duration;
 import java.util.List;
@@ -296,19 +294,6 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
       return;
     }
     respond(out, new NamespaceView(group).lookup(request));
-  }
-
-  @Override
-  public void watchRegions(WatchRegionsRequest request, StreamObserver<RegionsChanged> out) {
-    WatchStream stream = new WatchStream(
-        (ServerCallStreamObserver<RegionsChanged>) out, group.registry(), new NamespaceView(group));
-    Optional<PlacementError> refusal = Envelopes.refusal(request.getEnvelope(), group.image());
-    if (refusal.isPresent()) {
-      stream.send(RegionsChanged.newBuilder().setError(refusal.get()).build());
-      stream.complete();
-      return;
-    }
-    group.registry().watch(stream);
   }
 
   @Override

@@ -147,12 +147,6 @@ public final class Call {
     return idempotencyKey;
   }
 
-  /** @deprecated use {@link #idempotencyKey} */
-  @Deprecated
-  public IdempotencyKey name() {
-    return idempotencyKey();
-  }
-
   /** Returns all keys and ranges that the request names. */
   public Footprint footprint() {
     return footprint;
@@ -262,21 +256,9 @@ public final class Call {
     return responded;
   }
 
-  /** @deprecated use {@link #hasResponded} */
-  @Deprecated
-  public boolean answered() {
-    return hasResponded();
-  }
-
   /** Counts one more assignment of a new revision, and returns their number. */
   public int countRevisionRetry() {
     return ++revisionRetries;
-  }
-
-  /** @deprecated use {@link #countRevisionRetry} */
-  @Deprecated
-  public int restamped() {
-    return countRevisionRetry();
   }
 
   /**
@@ -321,12 +303,6 @@ public final class Call {
       responded = true;
       sink.accept(response.setRequestId(request.message().getRequestId()).build());
     }
-  }
-
-  /** @deprecated use {@link #respond} */
-  @Deprecated
-  public void answer(Response.Builder response) {
-    respond(response);
   }
 
   /** Refuses the request without a decision of the log; see {@link RetryRefusals}. */

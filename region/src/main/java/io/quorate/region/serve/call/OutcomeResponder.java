@@ -63,12 +63,6 @@ public final class OutcomeResponder {
     respond(call, outcome, 0);
   }
 
-  /** @deprecated use {@link #respond} */
-  @Deprecated
-  public void answer(Call call, Outcome outcome) {
-    respond(call, outcome);
-  }
-
   /**
    * Responds to a read or a write.
    *
@@ -99,12 +93,6 @@ public final class OutcomeResponder {
       }
       call.respond(response);
     }
-  }
-
-  /** @deprecated use {@link #respond} */
-  @Deprecated
-  public void answer(Call call, Outcome outcome, long snapshot) {
-    respond(call, outcome, snapshot);
   }
 
   private void count(Result.Found found) {

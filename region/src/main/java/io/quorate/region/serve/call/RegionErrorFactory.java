@@ -44,32 +44,14 @@ public final class RegionErrorFactory {
         Stream.concat(regions.stream(), children.stream()).limit(MAX_CHILDREN).toList();
   }
 
-  /** @deprecated use {@link #splitChildren} */
-  @Deprecated
-  public void cutOff(List<RegionDescriptor> regions) {
-    splitChildren(regions);
-  }
-
   /** Returns the remembered new regions, newest first. */
   public List<RegionDescriptor> splitChildren() {
     return children;
   }
 
-  /** @deprecated use {@link #splitChildren} */
-  @Deprecated
-  public List<RegionDescriptor> cutOff() {
-    return splitChildren();
-  }
-
   /** Stops redirecting requests for the range: a merge has returned it to this region. */
   public void onMerged(KeyRange range) {
     children = children.stream().filter(child -> !child.range().overlaps(range)).toList();
-  }
-
-  /** @deprecated use {@link #onMerged} */
-  @Deprecated
-  public void joined(KeyRange range) {
-    onMerged(range);
   }
 
   /** Redirects all requests to the region that this one was merged into. */

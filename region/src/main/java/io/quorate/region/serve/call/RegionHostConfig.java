@@ -46,11 +46,6 @@ public record RegionHostConfig(
     Duration defaultTimeout,
     Duration oracleTimeout,
     Duration fenceAfter) {
-  /** @deprecated use {@link #maxRevisionRetries} */
-  @Deprecated
-  public int maxRestamps() {
-    return maxRevisionRetries;
-  }
 
   public static RegionHostConfig defaults() {
     return new RegionHostConfig(

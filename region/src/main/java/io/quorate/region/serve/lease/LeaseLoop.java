@@ -62,18 +62,6 @@ public final class LeaseLoop {
   private volatile long nextAt;
   private volatile int count;
 
-  /**
-   * @deprecated pass the turns of the store's background work; without them, expiry never yields
-   */
-  @Deprecated
-  public LeaseLoop(RegionContext context, SharedLeaseContext shared, InternalCommands commands) {
-    this(
-        context,
-        shared,
-        commands,
-        new BackgroundSlots(context, new BackgroundBudget(), (nanos, task) -> task.run()));
-  }
-
   public LeaseLoop(
       RegionContext context,
       SharedLeaseContext shared,

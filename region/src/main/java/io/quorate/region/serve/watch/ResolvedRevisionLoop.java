@@ -99,12 +99,6 @@ public final class ResolvedRevisionLoop {
     return idle.onStoreMessage(from, bytes) || followers.onStoreMessage(from, bytes, this::want);
   }
 
-  /** @deprecated use {@link #onStoreMessage} */
-  @Deprecated
-  public boolean heard(long from, byte[] word) {
-    return onStoreMessage(from, word);
-  }
-
   /**
    * Requests resolved revisions for the regions that this store leads, for those without watchers
    * in turn, and sends the latest ones to their followers. Also sends a request for each followed

@@ -241,10 +241,4 @@ public final class ResolvedRevisionTransport {
     }
     return true;
   }
-
-  /** @deprecated use {@link #onStoreMessage} */
-  @Deprecated
-  public boolean heard(long from, byte[] bytes, Consumer<WatchedRegion> want) {
-    return onStoreMessage(from, bytes, want);
-  }
 }

@@ -110,12 +110,6 @@ public final class WatchAdmission {
     }
   }
 
-  /** @deprecated use {@link #submit} */
-  @Deprecated
-  public void come(WatchRegistration ticket) {
-    submit(ticket);
-  }
-
   /*
    * The leadership is not confirmed. Everything that a deposed leader applies is committed nevertheless, and it
    * determines resolved revisions only after a confirmation. A watcher that accepts any replica receives the same

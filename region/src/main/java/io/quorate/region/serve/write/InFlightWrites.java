@@ -105,12 +105,6 @@ public final class InFlightWrites {
     return false;
   }
 
-  /** @deprecated use {@link #blocks} */
-  @Deprecated
-  public boolean holdsBack(long readTerm, long revision, Footprint reader) {
-    return blocks(readTerm, revision, reader);
-  }
-
   /**
    * Returns the lowest revision at which a batch in flight may commit; {@link Long#MAX_VALUE}
    * without one.

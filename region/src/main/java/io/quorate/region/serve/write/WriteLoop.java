@@ -19,7 +19,6 @@ import io.quorate.region.serve.call.Alarm;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.LogFailures;
 import io.quorate.region.serve.call.OutcomeHandler;
-import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.StageTimes;
@@ -70,26 +69,6 @@ public final class WriteLoop implements WriteQueue {
 
   /** What holds the queued writes back; null if they wait only for earlier ones. */
   private @Nullable WriteDelay delay;
-
-  /** @deprecated reads large results on the mailbox; pass a {@link WriteResponder} */
-  @Deprecated
-  public WriteLoop(
-      RegionContext context,
-      RegionHostConfig config,
-      Oracle oracle,
-      ReplicatedLog<EntryResult> raft,
-      Alarm alarm,
-      InFlightWrites inFlight,
-      OutcomeResponder responder) {
-    this(
-        context,
-        config,
-        oracle,
-        raft,
-        alarm,
-        inFlight,
-        new WriteResponder(context, responder, Runnable::run));
-  }
 
   public WriteLoop(
       RegionContext context,

@@ -110,23 +110,9 @@ final class MemoryRegion implements RegionView {
     return gcSafePoint;
   }
 
-  /** @deprecated use {@link #gcSafePoint} */
-  @Deprecated
-  @Override
-  public long floor() {
-    return gcSafePoint();
-  }
-
   @Override
   public long lastRevision() {
     return lastRevision;
-  }
-
-  /** @deprecated use {@link #lastRevision} */
-  @Deprecated
-  @Override
-  public long lastStamp() {
-    return lastRevision();
   }
 
   @Override
