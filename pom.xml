@@ -94,10 +94,6 @@
     <flatten.mode>ossrh</flatten.mode>
     <flatten.dependencies>direct</flatten.dependencies>
     <deploy.skip>true</deploy.skip>
-    <!-- "none" in a module that has no baseline of the release. -->
-    <api.152c0811.phase>verify</api.152c0811.phase>
-    <api.5d0bccd3.phase>verify</api.5d0bccd3.phase>
-    <api.f29f8852.phase>verify</api.f29f8852.phase>
   </properties>
 
   <repositories>
@@ -378,28 +374,10 @@
           </configuration>
           <executions>
             <execution>
-              <!-- These three baselines have every type and member of the baselines of the other releases. -->
-              <id>152c0811</id><phase>${api.152c0811.phase}</phase><goals><goal>cmp</goal></goals>
+              <phase>verify</phase><goals><goal>cmp</goal></goals>
               <configuration>
                 <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>152c0811</version></dependency>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>5d0bccd3</id><phase>${api.5d0bccd3.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>5d0bccd3</version></dependency>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- This release had no marks, so its baseline holds all public types. The later ones hold those marked @Api. -->
-              <id>f29f8852</id><phase>${api.f29f8852.phase}</phase><goals><goal>cmp</goal></goals>
-              <configuration>
-                <oldVersion>
-                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>f29f8852</version></dependency>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>37b7c5f8</version></dependency>
                 </oldVersion>
               </configuration>
             </execution>

@@ -19,7 +19,7 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Writes the API types of a module to a jar, without code and internal members. Run by build/api-baseline.
+ * Writes the API types of a module to a jar, without code and without internal or deprecated members. Run by build/api-baseline.
  * Arguments: the jar, the module's class directory, and the class directories of all modules.
  */
 final class Signatures {
@@ -105,12 +105,30 @@ final class Signatures {
     }
   }
 
+  /** Programs get such a record from a static method and change it by its with-methods, so its constructors are no API. */
+  private static boolean isRecordWithBuilder(ClassReader type) {
+    Set<String> found = new HashSet<>();
+    ClassVisitor collector = new ClassVisitor(Opcodes.ASM9) {
+      @Override
+      public MethodVisitor visitMethod(int access, String name, String descriptor, String signature, String[] thrown) {
+        if ((access & Opcodes.ACC_PUBLIC) != 0 && descriptor.endsWith(")L" + type.getClassName() + ";")) {
+          found.add((access & Opcodes.ACC_STATIC) != 0 ? "static" : name.replaceFirst("^with.+", "with"));
+        }
+        return null;
+      }
+    };
+    type.accept(collector, ClassReader.SKIP_CODE);
+    return type.getSuperName().equals("java/lang/Record") && found.containsAll(Set.of("static", "with"));
+  }
+
   private static byte[] signatures(ClassReader type, Map<String, ClassReader> all) {
+    boolean mayGrow = isRecordWithBuilder(type);
     ClassWriter writer = new ClassWriter(0);
     ClassVisitor filter = new ClassVisitor(Opcodes.ASM9, writer) {
       /** An abstract method stays in any case: japicmp would report it as added. */
       private boolean isHidden(int access, String signature) {
-        return (access & VISIBLE) == 0 || ((access & Opcodes.ACC_ABSTRACT) == 0 && namesInternalType(signature, all));
+        return (access & VISIBLE) == 0
+            || ((access & Opcodes.ACC_ABSTRACT) == 0 && ((access & Opcodes.ACC_DEPRECATED) != 0 || namesInternalType(signature, all)));
       }
 
       @Override
@@ -120,7 +138,9 @@ final class Signatures {
 
       @Override
       public MethodVisitor visitMethod(int access, String name, String descriptor, String signature, String[] thrown) {
-        return isHidden(access, descriptor + signature) ? null : super.visitMethod(access, name, descriptor, signature, thrown);
+        return isHidden(access, descriptor + signature) || (name.equals("<init>") && mayGrow)
+            ? null
+            : super.visitMethod(access, name, descriptor, signature, thrown);
       }
     };
     type.accept(filter, ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);

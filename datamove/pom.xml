@@ -11,10 +11,6 @@
   <name>Quorate datamove</name>
   <description>Backup, restore, archive, feeds into files and Kafka, mirror, and migration from etcd.</description>
 
-  <properties>
-    <api.f29f8852.phase>none</api.f29f8852.phase>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId></dependency>
@@ -41,18 +37,7 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <!-- It aborted the uploads of other programs. The changelog has the upgrade step. -->
-            <excludes>
-              <exclude>io.quorate.datamove.storage.FileStorage#removeUnfinished()</exclude>
-              <exclude>io.quorate.datamove.storage.DirectoryStorage#removeUnfinished()</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

@@ -46,17 +46,7 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes>
-              <!-- An annotation's element with a default value breaks no program. japicmp takes it for an abstract method. -->
-              <exclude>io.quorate.embedded.junit.WithQuorate#namespace()</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
   <profiles>

@@ -29,23 +29,7 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <!-- Programs that depend on this artifact also get the released classes that are now in the runtime. -->
-          <newVersions>
-            <configurationFile><path>${project.build.directory}/${project.build.finalName}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../runtime/target/quorate-runtime-${project.version}.jar</path></configurationFile>
-          </newVersions>
-          <parameter>
-            <excludes>
-              <!-- Generated for each message, whose own methods show every change. Each new field adds methods to these interfaces. -->
-              <exclude>io.quorate.proto.*OrBuilder</exclude>
-              <exclude>io.quorate.proto.*$Builder</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
         <configuration>

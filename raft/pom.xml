@@ -34,7 +34,15 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <!-- Its default called a method that is deleted. The changelog has the upgrade step. -->
+            <excludes><exclude>io.quorate.raft.ReplicatedLog#readIndex()</exclude></excludes>
+          </parameter>
+        </configuration>
+      </plugin>
       <plugin>
         <!-- Each JVM runs one class at a time: Lincheck instruments all of it, and other tests count its threads. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>

@@ -11,11 +11,6 @@
   <name>Quorate region</name>
   <description>One region: commands and their rules, MVCC, the shared RocksDB, the state machine.</description>
 
-  <properties>
-    <api.152c0811.phase>none</api.152c0811.phase>
-    <api.5d0bccd3.phase>none</api.5d0bccd3.phase>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -30,18 +25,6 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes>
-              <!-- No program can implement a sealed interface, so a new abstract method breaks none. -->
-              <exclude>io.quorate.region.command.RegionEntry#kind()</exclude>
-              <exclude>io.quorate.region.wire.Parsed#kind()</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>

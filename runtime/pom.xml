@@ -11,11 +11,6 @@
   <name>Quorate runtime</name>
   <description>What a process runs on: periodic work, admission, memory budgets and durable files. It knows no message.</description>
 
-  <properties>
-    <api.5d0bccd3.phase>none</api.5d0bccd3.phase>
-    <api.f29f8852.phase>none</api.f29f8852.phase>
-  </properties>
-
   <dependencies>
     <!-- Declared here, too: the published POM leaves out what is inherited. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

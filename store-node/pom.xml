@@ -31,16 +31,7 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <!-- The released artifact contains the gateway. Its users receive those classes through the dependency. -->
-          <newVersions>
-            <configurationFile><path>${project.build.directory}/${project.build.finalName}.jar</path></configurationFile>
-            <configurationFile><path>${project.basedir}/../gateway/target/quorate-gateway-${project.version}.jar</path></configurationFile>
-          </newVersions>
-        </configuration>
-      </plugin>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

@@ -42,19 +42,19 @@ public final class InlineClient {
   }
 
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-    return put(key, value, options, AnswerMemory.UNLIMITED);
+    return put(key, value, options, RequestContext.UNLIMITED);
   }
 
   /** Same, for a caller that may leave before the put is sent. */
   public CompletableFuture<PutResult> put(
-      Bytes key, Bytes value, PutOptions options, AnswerMemory memory) {
+      Bytes key, Bytes value, PutOptions options, RequestContext memory) {
     return client
         .operations()
         .execute(new TxnOp.Put(key, value, options), RequestOptions.INLINE, memory);
   }
 
   public CompletableFuture<DeleteResult> deleteRange(KeyRange range, DeleteOptions options) {
-    return deleteRange(range, options, AnswerMemory.UNLIMITED);
+    return deleteRange(range, options, RequestContext.UNLIMITED);
   }
 
   /**
@@ -62,33 +62,33 @@ public final class InlineClient {
    * limit is exceeded, nothing is deleted.
    */
   public CompletableFuture<DeleteResult> deleteRange(
-      KeyRange range, DeleteOptions options, AnswerMemory memory) {
+      KeyRange range, DeleteOptions options, RequestContext memory) {
     return client
         .operations()
         .execute(new TxnOp.Delete(range, options), RequestOptions.INLINE, memory);
   }
 
   public CompletableFuture<RangeResult> range(KeyRange range, RangeOptions options) {
-    return range(range, options, AnswerMemory.UNLIMITED);
+    return range(range, options, RequestContext.UNLIMITED);
   }
 
   /** Same as {@link #range(KeyRange, RangeOptions)}, with a memory limit for the result. */
   public CompletableFuture<RangeResult> range(
-      KeyRange range, RangeOptions options, AnswerMemory memory) {
+      KeyRange range, RangeOptions options, RequestContext memory) {
     return client
         .operations()
         .execute(new TxnOp.Range(range, options), RequestOptions.INLINE, memory);
   }
 
   public TxnBuilder<CompletableFuture<TxnResult>> txn() {
-    return txn(AnswerMemory.UNLIMITED);
+    return txn(RequestContext.UNLIMITED);
   }
 
   /**
    * Same as {@link #txn()}, with a memory limit for reads over several regions. If the limit is
    * exceeded, nothing is written.
    */
-  public TxnBuilder<CompletableFuture<TxnResult>> txn(AnswerMemory memory) {
+  public TxnBuilder<CompletableFuture<TxnResult>> txn(RequestContext memory) {
     return new TxnBuilder<>((txn, timeout) -> client
         .operations()
         .execute(new TxnOp.Nested(txn), RequestOptions.INLINE.withTimeout(timeout), memory));

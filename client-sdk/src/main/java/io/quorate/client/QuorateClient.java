@@ -132,7 +132,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     this.operations = new OperationDispatcher(
         regions, txnCalls, transactions, placement.oracle(), callbacks, config);
     this.updates = new UpdateQueue(config.requestTimeout(), txnCalls::pause, callbacks);
-    WatchClient.Surroundings ofWatches = new WatchClient.Surroundings(
+    WatchClient.Dependencies ofWatches = new WatchClient.Dependencies(
         placement,
         channels,
         regions.directory(),
@@ -349,7 +349,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
 
   @Override
   public <R> CompletableFuture<R> execute(Operation<R> operation, RequestOptions options) {
-    return operations.execute(operation, options, AnswerMemory.UNLIMITED);
+    return operations.execute(operation, options, RequestContext.UNLIMITED);
   }
 
   @Override

@@ -75,7 +75,7 @@ class QuorateClientTest {
   @Test
   void theRequestOfACallerThatHasLeftIsNotSentAgain() {
     SimStore store = cluster.leaderOf("a");
-    AnswerMemory untilTheFirstAttempt = new AnswerMemory() {
+    RequestContext untilTheFirstAttempt = new RequestContext() {
       @Override
       public void add(long bytes) {}
 

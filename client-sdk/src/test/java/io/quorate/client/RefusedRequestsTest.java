@@ -59,7 +59,7 @@ class RefusedRequestsTest {
   void aGetThatMeetsANewLockAfterEachPassedOneReadsAtARevision() {
     kv.put(A, A);
     try (QuorateClient dying = QuorateClient.open(
-        cluster.config().withCommitSteps(step -> !(step instanceof CommitStep.Stamp)))) {
+        cluster.config().withCommitSteps(step -> !(step instanceof CommitStep.RequestRevision)))) {
       Awaitility.await()
           .until(dying.txn().then(TxnOp.put(A, Z), TxnOp.put(Z, Z)).commit()::isDone);
     }

@@ -80,7 +80,7 @@ public final class EtcdGateway implements AutoCloseable {
   private static final int PAGE_KEYS = 8192;
 
   private final QuorateClient client;
-  private final Surroundings context;
+  private final Dependencies context;
   private final NamespaceSelector selector;
   private final NamespaceRouter router;
   private final Access accessOfDefault;
@@ -101,7 +101,7 @@ public final class EtcdGateway implements AutoCloseable {
   private final ExecutorService disk =
       Executors.newSingleThreadExecutor(DaemonThreads.named("etcd-large-responses"));
 
-  private EtcdGateway(Surroundings context, Supplier<ProcessHealth> process, QuorateClient client) {
+  private EtcdGateway(Dependencies context, Supplier<ProcessHealth> process, QuorateClient client) {
     this.process = process;
     this.client = client;
     this.requestMemory = context.memory();
@@ -325,7 +325,7 @@ public final class EtcdGateway implements AutoCloseable {
    *     store
    * @param memory memory for requests, shared by the whole process
    */
-  public record Surroundings(
+  public record Dependencies(
       long member,
       boolean tls,
       Optional<ClusterKey> key,
@@ -335,7 +335,7 @@ public final class EtcdGateway implements AutoCloseable {
       Optional<Supplier<String>> alarm,
       RequestMemory memory) {
     /** Creates the environment of a process without its own disk, with the default memory. */
-    public Surroundings(
+    public Dependencies(
         long member,
         boolean tls,
         Optional<ClusterKey> key,
@@ -355,7 +355,7 @@ public final class EtcdGateway implements AutoCloseable {
   }
 
   /** Opens a gateway to the cluster of the configured placement drivers. */
-  public static EtcdGateway open(ClientConfig config, Surroundings context) {
+  public static EtcdGateway open(ClientConfig config, Dependencies context) {
     return open(config, context, () -> ProcessHealth.GOOD);
   }
 
@@ -365,7 +365,7 @@ public final class EtcdGateway implements AutoCloseable {
    * @hidden
    */
   public static EtcdGateway open(
-      ClientConfig config, Surroundings context, Supplier<ProcessHealth> process) {
+      ClientConfig config, Dependencies context, Supplier<ProcessHealth> process) {
     QuorateClient client = QuorateClient.open(config
         .withPageKeys(PAGE_KEYS)
         .withWatch(

@@ -34,13 +34,6 @@ public final class CallerAccess {
     return permissions.refusalToAdminister(caller);
   }
 
-  /** For requests that only processes of the cluster may send. */
-  public Optional<AuthError> callAsMember() {
-    return caller.isSystem() || !permissions.image().enabled()
-        ? Optional.empty()
-        : Optional.of(AuthError.PERMISSION_DENIED);
-  }
-
   public Optional<AuthError> read(KeyRange keys) {
     return permissions.refusalToRead(caller, keys);
   }

@@ -41,13 +41,13 @@ public final class RequestMemory {
      * Responses of etcd's API, from the first read until the last byte is written to the
      * connection.
      */
-    ANSWERS("answers", 14),
+    RESPONSES("answers", 14),
     /** Responses to large ranges, which are built and sent in parts. */
     RANGES("large ranges", 40),
     /** Requests to the store's regions, from their arrival to their response. */
     REGION_REQUESTS("region requests", 14),
     /** Responses of the store's regions, until they are written to the connection. */
-    REGION_ANSWERS("region answers", 10),
+    REGION_RESPONSES("region answers", 10),
     /** Events that are queued for watchers. */
     WATCHES("watch events", 8);
 
@@ -187,7 +187,7 @@ public final class RequestMemory {
     for (Part part : Part.values()) {
       long share = bytes / 100 * part.percent;
       long limit = part == Part.REGION_REQUESTS ? Math.min(share, queuedBytes) : share;
-      long largest = part == Part.REGION_ANSWERS ? bytes : share;
+      long largest = part == Part.REGION_RESPONSES ? bytes : share;
       pools.put(part, MemoryPool.overdrawing(part.label(), limit, largest, timeout));
     }
   }
@@ -265,14 +265,14 @@ public final class RequestMemory {
   }
 
   /**
-   * Gives a client its own share of {@link Part#REGION_ANSWERS}, so that it cannot hold all of it
+   * Gives a client its own share of {@link Part#REGION_RESPONSES}, so that it cannot hold all of it
    * by not reading.
    */
   public void connect(long client) {
     clients.compute(
         client,
         (id, known) -> known == null
-            ? new Client(pool(Part.REGION_ANSWERS).share(), 1)
+            ? new Client(pool(Part.REGION_RESPONSES).share(), 1)
             : new Client(known.responses(), known.streams() + 1));
   }
 
@@ -287,7 +287,7 @@ public final class RequestMemory {
   /** Returns the pool for the responses of regions to a client. */
   public MemoryPool responsesOf(long client) {
     Client known = clients.get(client);
-    return known == null ? pool(Part.REGION_ANSWERS) : known.responses();
+    return known == null ? pool(Part.REGION_RESPONSES) : known.responses();
   }
 
   /** Forgets the shares of dropped namespaces. Their requests still release what they hold. */

@@ -106,10 +106,10 @@ class RequestMemoryTest {
 
   @Test
   void holdingsNameTheNamespaceAndTheAccount() {
-    MemoryPool responses = memory.pool(Part.ANSWERS);
+    MemoryPool responses = memory.pool(Part.RESPONSES);
     MemoryPool watches = memory.pool(State.REGION_WATCHES);
     assertThat(responses.tryReserve(10)).isTrue();
-    assertThat(memory.of(3).pool(Part.ANSWERS).tryReserve(30)).isTrue();
+    assertThat(memory.of(3).pool(Part.RESPONSES).tryReserve(30)).isTrue();
     assertThat(memory.of(4).pool(State.REGION_WATCHES).tryReserve(20)).isTrue();
 
     assertThat(memory.holdings())

@@ -18,7 +18,7 @@ class UnreadResponseTimeoutTest {
   void aClientIsDisconnectedOnceOthersNeedTheMemory() throws Exception {
     AtomicBoolean contended = new AtomicBoolean();
     CountDownLatch checks = new CountDownLatch(3);
-    UnreadAnswerTimeout timeout = UnreadAnswerTimeout.start(
+    UnreadResponseTimeout timeout = UnreadResponseTimeout.start(
         0,
         WAIT,
         () -> {
@@ -36,13 +36,13 @@ class UnreadResponseTimeoutTest {
   @Test
   void clientThatReadItsResponseStaysConnected() {
     AtomicBoolean contended = new AtomicBoolean();
-    UnreadAnswerTimeout read =
-        UnreadAnswerTimeout.start(0, WAIT, contended::get, () -> disconnected.complete(null));
+    UnreadResponseTimeout read =
+        UnreadResponseTimeout.start(0, WAIT, contended::get, () -> disconnected.complete(null));
     read.close();
     contended.set(true);
     CompletableFuture<Void> later = new CompletableFuture<>();
-    UnreadAnswerTimeout unread =
-        UnreadAnswerTimeout.start(0, WAIT, () -> true, () -> later.complete(null));
+    UnreadResponseTimeout unread =
+        UnreadResponseTimeout.start(0, WAIT, () -> true, () -> later.complete(null));
     assertThat(later).succeedsWithin(Duration.ofSeconds(30));
     assertThat(disconnected).isNotDone();
     unread.close();

@@ -216,7 +216,7 @@ final class SimLeader {
         claim = AddressClaim.judge(
             image(),
             store,
-            id -> new AddressClaim.Heard(
+            id -> new AddressClaim.Contact(
                 true,
                 Duration.ofMillis(
                     Objects.requireNonNull(reported.get(id.value())).getSilenceMs())),

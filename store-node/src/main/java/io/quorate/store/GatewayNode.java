@@ -194,7 +194,7 @@ public final class GatewayNode implements AutoCloseable {
               .key()
               .map(key -> cluster.withCredentials(Credentials.system(key)))
               .orElse(cluster),
-          new EtcdGateway.Surroundings(
+          new EtcdGateway.Dependencies(
               member(address),
               setup.tls().isPresent(),
               setup.key(),

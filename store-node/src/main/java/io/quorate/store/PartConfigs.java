@@ -114,7 +114,7 @@ final class PartConfigs {
         defaults.store().withCacheBytes(config.cacheBytes()).withDatabase(config.database()),
         defaults.tick(),
         config.moves(),
-        defaults.cleaning(),
+        defaults.gcLimits(),
         defaults.merges(),
         defaults.leases().withGrace(config.raft().electionTimeout()),
         defaults.watch().within(memory.pool(Part.WATCHES).limit() / 2),

@@ -442,7 +442,7 @@ public final class StoreNode implements AutoCloseable {
   private void serveEtcd() {
     EtcdGateway gateway = EtcdGateway.open(
         self(),
-        new EtcdGateway.Surroundings(
+        new EtcdGateway.Dependencies(
             memberId,
             process.advertisesTls(),
             config.key(),

@@ -130,7 +130,7 @@ class CommandsIT {
         .withTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(5))
         .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofSeconds(60)))
         .withCommitSteps(step -> {
-          if (step instanceof CommitStep.Stamp) {
+          if (step instanceof CommitStep.RequestRevision) {
             standing.countDown();
             awaitGuarded(go);
           }

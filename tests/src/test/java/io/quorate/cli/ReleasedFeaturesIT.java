@@ -31,7 +31,9 @@ class ReleasedFeaturesIT {
   Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"741beee4", "9bba3394", "f89d241d", "5fa4d630", "5d0bccd3", "152c0811"})
+  @ValueSource(
+      strings = {"741beee4", "9bba3394", "f89d241d", "5fa4d630", "5d0bccd3", "152c0811", "37b7c5f8"
+      })
   void theDirectoryOfAKilledClusterOpensAndItsKeysExpire(String commit) throws IOException {
     Path release = ReleasedFiles.ROOT.resolve(commit);
     ReleasedFiles.unpack(release.resolve("cluster.zip"), directory);
@@ -60,7 +62,10 @@ class ReleasedFeaturesIT {
         "5d0bccd3/snapshot",
         "152c0811/backup",
         "152c0811/snapshot",
-        "152c0811/archive"
+        "152c0811/archive",
+        "37b7c5f8/backup",
+        "37b7c5f8/snapshot",
+        "37b7c5f8/archive"
       })
   void aCopyIsRestoredWhole(String name) throws IOException {
     Path copy = ReleasedFiles.ROOT.resolve(name);

@@ -100,7 +100,7 @@ final class SimulatedStores implements AutoCloseable {
       public void opened() {}
 
       @Override
-      public void answered(HeartbeatResponse response) {}
+      public void onResponse(HeartbeatResponse response) {}
 
       @Override
       public void broken(String reason) {}

@@ -154,7 +154,7 @@ class AbandonedTransactionIT {
     CountDownLatch standing = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     try (QuorateClient holder = open(Duration.ofSeconds(30), step -> {
-      if (step instanceof CommitStep.Stamp) {
+      if (step instanceof CommitStep.RequestRevision) {
         standing.countDown();
         await(go);
       }

@@ -201,7 +201,7 @@ class BadClientsIT {
     try (QuorateClient holder = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
         .withTimeouts(TIMEOUT, TIMEOUT)
         .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofMinutes(1)))
-        .withCommitSteps(step -> !(step instanceof CommitStep.Stamp)
+        .withCommitSteps(step -> !(step instanceof CommitStep.RequestRevision)
             || (locked.complete(null) && release.thenApply(done -> true).join())))) {
       CompletableFuture<?> held = holder
           .txn()

@@ -109,7 +109,7 @@ class CorruptReplicaIT {
 
   private static boolean isCorrupt(EmbeddedCluster cluster, int number) {
     return cluster.store(number).map(Engines::of).stream()
-        .anyMatch(engine -> !engine.damaged().isEmpty());
+        .anyMatch(engine -> !engine.corruptReplicas().isEmpty());
   }
 
   private static int versionsInPlace(EmbeddedCluster cluster, int number) {

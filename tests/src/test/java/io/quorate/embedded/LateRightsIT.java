@@ -134,7 +134,7 @@ class LateRightsIT {
         .withCredentials(Credentials.user(user, "secret"))
         .withTransactions(TransactionLimits.defaults().withLockTtl(TIMEOUT))
         .withCommitSteps(step -> {
-          if (step instanceof CommitStep.Stamp) {
+          if (step instanceof CommitStep.RequestRevision) {
             prepared.complete(null);
             release.join();
           }
@@ -215,7 +215,7 @@ class LateRightsIT {
     try (QuorateClient holder = QuorateClient.open(asRoot(cluster)
         .withTransactions(TransactionLimits.defaults().withLockTtl(TIMEOUT))
         .withCommitSteps(step -> {
-          if (step instanceof CommitStep.Stamp) {
+          if (step instanceof CommitStep.RequestRevision) {
             locked.complete(null);
             release.join();
           }

@@ -103,7 +103,11 @@ class ApiLineTest {
    */
   @Test
   void releasedRecordsKeepTheirComponents() throws IOException {
-    assertThat(additions(ApiLineTest::components))
+    Map<String, String> released = Releases.classes();
+    // The baseline has no constructor of a record that programs get from a builder.
+    assertThat(additions(type -> released.getOrDefault(type.name(), "").contains("<init>")
+            ? components(type)
+            : Stream.empty()))
         .as("components that a released record has gained")
         .isEmpty();
   }

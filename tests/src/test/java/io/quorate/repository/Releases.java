@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** Reads the signatures of earlier releases in {@code build/repository}. */
+/** Reads the signatures of the last release in {@code build/repository}. */
 final class Releases {
   private Releases() {}
 

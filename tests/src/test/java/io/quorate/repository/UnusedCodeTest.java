@@ -17,44 +17,31 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import javax.lang.model.element.Modifier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Finds types, methods and constants whose name no source mentions, unless they are API or were
- * released. It compares names only, so it misses an unused method with the name of a used one.
- * Error Prone finds unused private members.
+ * Finds types, methods and constants whose name no source mentions, unless they are API. It
+ * compares names only, so it misses an unused method with the name of a used one. Error Prone finds
+ * unused private members.
  */
 class UnusedCodeTest {
   /** With any other annotation, a framework or a supertype uses the declaration. */
-  private static final Set<String> PLAIN_ANNOTATIONS = Set.of(
-      "Internal",
-      "Nullable",
-      "SuppressWarnings",
-      "Deprecated",
-      "GuardedBy",
-      "CanIgnoreReturnValue");
+  private static final Set<String> PLAIN_ANNOTATIONS =
+      Set.of("Internal", "Nullable", "SuppressWarnings", "GuardedBy", "CanIgnoreReturnValue");
 
   private final Set<String> mentioned = new HashSet<>();
   private final List<String> unused = new ArrayList<>();
 
-  /**
-   * The content of the released classes, which includes the names of their members, by the path of
-   * their top-level class.
-   */
-  private final Map<String, String> released = new HashMap<>();
-
   @Test
-  void everyDeclarationIsUsedOrReleased() throws IOException {
+  void everyDeclarationIsUsed() throws IOException {
     List<CompilationUnitTree> main = Sources.parse(Sources.in("src/main/java"));
     main.forEach(this::collectNames);
     Sources.parse(Sources.in("src/test/java")).forEach(this::collectNames);
-    released.putAll(Releases.byTopLevelClass());
+
     Set<String> apiPackages = new HashSet<>();
     main.stream()
         .filter(unit -> has(unit.getPackageAnnotations(), "Api"))
@@ -70,7 +57,7 @@ class UnusedCodeTest {
         }
       }
     }
-    assertThat(released).isNotEmpty();
+    assertThat(mentioned).isNotEmpty();
     assertThat(unused).as("delete what nothing uses").isEmpty();
   }
 
@@ -119,7 +106,6 @@ class UnusedCodeTest {
 
   private void check(String name, ModifiersTree modifiers, String file) {
     if (!mentioned.contains(name)
-        && !released.getOrDefault(file, "").contains(name)
         && !modifiers.getFlags().contains(Modifier.PRIVATE)
         && modifiers.getAnnotations().stream()
             .allMatch(

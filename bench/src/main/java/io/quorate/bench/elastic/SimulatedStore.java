@@ -101,7 +101,7 @@ final class SimulatedStore implements HeartbeatListener {
   public void opened() {}
 
   @Override
-  public void answered(HeartbeatResponse response) {}
+  public void onResponse(HeartbeatResponse response) {}
 
   @Override
   public void broken(String reason) {}

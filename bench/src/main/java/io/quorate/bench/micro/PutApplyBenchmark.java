@@ -10,7 +10,7 @@ import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.RegionView;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,7 @@ public class PutApplyBenchmark {
     }
 
     @Override
-    public KeyWalk walk(KeyRange range, long revision, boolean values) {
+    public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
       throw new IllegalStateException("a put does not scan");
     }
   }

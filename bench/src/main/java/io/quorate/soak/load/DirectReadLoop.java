@@ -148,7 +148,7 @@ public final class DirectReadLoop implements AutoCloseable {
     }
 
     @Override
-    protected void answered(Response response, Deliveries deliveries) {
+    protected void onResponse(Response response, Deliveries deliveries) {
       long ended = System.nanoTime();
       if (ended - startedAt > HELD_NANOS) {
         held.incrementAndGet();

@@ -131,7 +131,7 @@ public final class InspectCommand implements Callable<Integer> {
           "state",
           switch (replica.state()) {
             case HELD -> "normal";
-            case DAMAGED -> "corrupt";
+            case CORRUPT -> "corrupt";
             default -> replica.state().name().toLowerCase(Locale.ROOT);
           });
       replica.descriptor().ifPresent(region -> {

@@ -1,11 +1,11 @@
 package io.quorate.client.call;
 
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
 import io.quorate.client.placement.OracleClient;
@@ -57,7 +57,7 @@ public final class RangeScan {
   private final long deadlineNanos;
   private final int parallelism;
   private final boolean respectsLocks;
-  private final AnswerMemory memory;
+  private final RequestContext memory;
 
   /** Greatest compacted revision that a region has named. */
   private final AtomicLong compacted = new AtomicLong();
@@ -76,7 +76,7 @@ public final class RangeScan {
       long deadlineNanos,
       int parallelism,
       boolean respectsLocks,
-      AnswerMemory memory) {
+      RequestContext memory) {
     this.regions = regions;
     this.oracle = oracle;
     this.range = range;
@@ -299,7 +299,7 @@ public final class RangeScan {
 
   private CompletableFuture<RangeResult> page(KeyRange part, RangeOptions how) {
     RangeRequest.Builder request = Messages.page(part, how);
-    if (!memory.equals(AnswerMemory.UNLIMITED)) {
+    if (!memory.equals(RequestContext.UNLIMITED)) {
       // Many small keys need much more heap than their bytes. Small pages let the caller count them
       // in time.
       request.setPageBytes(COUNTED_PAGE_BYTES);

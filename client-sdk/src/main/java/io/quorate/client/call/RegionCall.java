@@ -1,10 +1,10 @@
 package io.quorate.client.call;
 
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.retry.Attempt;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.route.Route;
@@ -50,7 +50,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   private final long sequence;
   private final boolean direct;
   private final boolean hasIdempotencyKey;
-  private final AnswerMemory caller;
+  private final RequestContext caller;
 
   private RegionOperation<T> operation;
   private @Nullable LockWait locks;
@@ -89,7 +89,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       long sequence,
       boolean hasIdempotencyKey,
       boolean direct,
-      AnswerMemory caller) {
+      RequestContext caller) {
     this.client = client;
     this.operation = operation;
     this.startNanos = startNanos;
@@ -165,7 +165,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   /** Returns whether a retry after the failure adds to the load of a store that cannot keep up. */
   boolean needsRetryBudget(Failure failure) {
-    return failure instanceof Failure.Answered regionFailure
+    return failure instanceof Failure.Rejected regionFailure
         && regionFailure.error() instanceof RegionError.ServerBusy
         && !isUrgent();
   }
@@ -234,7 +234,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   private static boolean ranOutOfTime(Failure failure) {
     return (failure instanceof Failure.TimedOut late && late.sent())
-        || (failure instanceof Failure.Answered regionFailure
+        || (failure instanceof Failure.Rejected regionFailure
             && regionFailure.error() instanceof RegionError.DeadlineExceeded);
   }
 
@@ -349,7 +349,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   }
 
   @Override
-  protected void answered(Response response, Deliveries deliveries) {
+  protected void onResponse(Response response, Deliveries deliveries) {
     try {
       handle(response, deliveries);
     } catch (RuntimeException | Error e) {
@@ -386,11 +386,11 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     } else if (response.getAuthChanged() && !caller.authorization().equals(Authorization.NONE)) {
       client.reauthorize(this, caller.authorization().recheck(authRevision));
     } else if (body == Response.BodyCase.REGION_ERROR) {
-      client.failed(this, new Failure.Answered(Wire.error(response.getRegionError())), deliveries);
+      client.failed(this, new Failure.Rejected(Wire.error(response.getRegionError())), deliveries);
     } else {
       client.failed(
           this,
-          new Failure.Answered(new RegionError.Indeterminate(
+          new Failure.Rejected(new RegionError.Indeterminate(
               "the store responded to " + operation.kind() + " with " + body)),
           deliveries);
     }

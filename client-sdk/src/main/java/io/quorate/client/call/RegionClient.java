@@ -1,11 +1,11 @@
 package io.quorate.client.call;
 
 import io.quorate.auth.AuthError;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.SortOrder;
 import io.quorate.client.Timeouts;
 import io.quorate.client.UnavailableException;
@@ -140,12 +140,12 @@ public final class RegionClient implements CallOwner {
    */
   public <T> CompletableFuture<T> execute(
       RegionOperation<T> operation, long deadlineNanos, boolean direct) {
-    return execute(operation, deadlineNanos, direct, AnswerMemory.UNLIMITED);
+    return execute(operation, deadlineNanos, direct, RequestContext.UNLIMITED);
   }
 
   /** Same, for a caller that may leave before the deadline. */
   public <T> CompletableFuture<T> execute(
-      RegionOperation<T> operation, long deadlineNanos, boolean direct, AnswerMemory caller) {
+      RegionOperation<T> operation, long deadlineNanos, boolean direct, RequestContext caller) {
     RegionCall<T> call = new RegionCall<>(
         this,
         operation,
@@ -383,7 +383,7 @@ public final class RegionClient implements CallOwner {
   /** Handles a failed attempt: updates the routes, then retries or gives up. */
   @Override
   public void failed(RegionCall<?> call, Failure failure, Deliveries deliveries) {
-    if (failure instanceof Failure.Answered regionFailure) {
+    if (failure instanceof Failure.Rejected regionFailure) {
       directory.learn(regionFailure.error(), call.route(), call.peer());
     }
     call.recordOutcome(failure);

@@ -1,6 +1,5 @@
 package io.quorate.client.kv;
 
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.AppendResult;
 import io.quorate.client.Authorization;
 import io.quorate.client.ClientConfig;
@@ -15,6 +14,7 @@ import io.quorate.client.PutResult;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Timeouts;
 import io.quorate.client.Txn;
@@ -98,7 +98,7 @@ public final class OperationDispatcher {
    * @param memory receives the size of what is read over several regions
    */
   public <R> CompletableFuture<R> execute(
-      Operation<R> operation, RequestOptions options, AnswerMemory memory) {
+      Operation<R> operation, RequestOptions options, RequestContext memory) {
     CompletableFuture<R> result = new Execution(options, memory).start(operation);
     return options.executor().isPresent()
         ? Futures.publish(
@@ -112,10 +112,10 @@ public final class OperationDispatcher {
    */
   private final class Execution {
     private final RequestOptions request;
-    private final AnswerMemory memory;
+    private final RequestContext memory;
     private final boolean direct;
 
-    Execution(RequestOptions request, AnswerMemory memory) {
+    Execution(RequestOptions request, RequestContext memory) {
       this.request = request;
       this.memory = memory;
       this.direct = request.executor().isPresent();

@@ -32,20 +32,20 @@ public interface LeaseCalls {
    * @param writes whether the request is not idempotent
    * @param sizeBytes estimated size of the request
    * @param fill sets the body of the request
-   * @param answer expected type of the response body
+   * @param expectedBody expected type of the response body
    * @param result extracts the result from the response
    */
-  record Ask<T>(
+  record LeaseCall<T>(
       Bytes key,
       @Nullable KeyRange span,
       boolean writes,
       int sizeBytes,
       Consumer<Request.Builder> fill,
-      Response.BodyCase answer,
+      Response.BodyCase expectedBody,
       Function<Response, T> result) {}
 
   /** Sends a request. The future may complete on an I/O thread, at the latest after the timeout. */
-  <T> CompletableFuture<T> call(Ask<T> request, Duration timeout);
+  <T> CompletableFuture<T> call(LeaseCall<T> request, Duration timeout);
 
   /** Returns calls whose writes must keep passing a gateway's permission check. */
   default LeaseCalls authorizedBy(Authorization authorization) {

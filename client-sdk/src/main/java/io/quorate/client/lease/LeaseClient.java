@@ -112,7 +112,7 @@ public final class LeaseClient {
     LeaseGrantRequest body =
         LeaseGrantRequest.newBuilder().setId(id).setTtl(ttlSeconds).build();
     return calls.call(
-        new LeaseCalls.Ask<>(
+        new LeaseCalls.LeaseCall<>(
             LeaseKeys.of(id),
             null,
             true,
@@ -185,7 +185,7 @@ public final class LeaseClient {
         .setId(grant.id())
         .setGrantRevision(grant.revision())
         .build();
-    LeaseCalls.Ask<LeaseResponse> call = new LeaseCalls.Ask<>(
+    LeaseCalls.LeaseCall<LeaseResponse> call = new LeaseCalls.LeaseCall<>(
         LeaseKeys.of(grant.id()),
         null,
         true,
@@ -239,7 +239,7 @@ public final class LeaseClient {
   private CompletableFuture<LeaseTimeToLiveResponse> lookUp(long id, Duration timeout) {
     LeaseTimeToLiveRequest body = LeaseTimeToLiveRequest.newBuilder().setId(id).build();
     return calls.call(
-        new LeaseCalls.Ask<>(
+        new LeaseCalls.LeaseCall<>(
             LeaseKeys.of(id),
             null,
             false,
@@ -296,17 +296,17 @@ public final class LeaseClient {
     return all;
   }
 
-  LeaseCalls.Ask<Page<Bytes>> keyPage(long id, KeyRange part) {
+  LeaseCalls.LeaseCall<Page<Bytes>> keyPage(long id, KeyRange part) {
     return keyPage(id, part, PAGE);
   }
 
-  private LeaseCalls.Ask<Page<Bytes>> keyPage(long id, KeyRange part, int limit) {
+  private LeaseCalls.LeaseCall<Page<Bytes>> keyPage(long id, KeyRange part, int limit) {
     LeaseKeysRequest body = LeaseKeysRequest.newBuilder()
         .setId(id)
         .setRange(Wire.range(part))
         .setLimit(limit)
         .build();
-    return new LeaseCalls.Ask<>(
+    return new LeaseCalls.LeaseCall<>(
         part.start(),
         part,
         false,
@@ -331,10 +331,10 @@ public final class LeaseClient {
             all.stream().sorted(ListedLease.BY_EXPIRY).map(ListedLease::id).toList()));
   }
 
-  LeaseCalls.Ask<Page<ListedLease>> listPage(KeyRange part) {
+  LeaseCalls.LeaseCall<Page<ListedLease>> listPage(KeyRange part) {
     LeaseListRequest body =
         LeaseListRequest.newBuilder().setRange(Wire.range(part)).setLimit(PAGE).build();
-    return new LeaseCalls.Ask<>(
+    return new LeaseCalls.LeaseCall<>(
         part.start(),
         part,
         false,
@@ -361,7 +361,7 @@ public final class LeaseClient {
 
   /** Reads all pages of a range within one timeout, from several regions at a time. */
   private <T> CompletableFuture<List<T>> pages(
-      KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory) {
+      KeyRange range, Function<KeyRange, LeaseCalls.LeaseCall<Page<T>>> requestFactory) {
     long deadline = System.nanoTime() + calls.timeout().toNanos();
     return calls.parts(range, calls.timeout()).thenCompose(parts -> {
       CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());

@@ -162,7 +162,7 @@ final class LeaseKeeper {
    * @param remaining seconds to hold the leases, or until leases that are held expire; 0 renews the
    *     leases
    */
-  static LeaseCalls.Ask<LeaseKeepAliveResponse> keepAliveRequest(
+  static LeaseCalls.LeaseCall<LeaseKeepAliveResponse> keepAliveRequest(
       List<Grant> grants, long remaining) {
     LeaseKeepAliveRequest body = LeaseKeepAliveRequest.newBuilder()
         .addAllIds(grants.stream().map(Grant::id).toList())
@@ -171,7 +171,7 @@ final class LeaseKeeper {
         .build();
     Bytes first = LeaseKeys.of(grants.get(0).id());
     Bytes last = LeaseKeys.of(grants.get(grants.size() - 1).id());
-    return new LeaseCalls.Ask<>(
+    return new LeaseCalls.LeaseCall<>(
         first,
         KeyRange.of(first, last.next()),
         false,

@@ -31,13 +31,13 @@ public final class LeasePages<T> {
   public record OfLease(LeaseStatus status, LeasePages<Bytes> keys) {}
 
   private final LeaseCalls calls;
-  private final Function<KeyRange, LeaseCalls.Ask<Page<T>>> request;
+  private final Function<KeyRange, LeaseCalls.LeaseCall<Page<T>>> request;
   private final Deque<KeyRange> unread;
 
   LeasePages(
       LeaseCalls calls,
       List<KeyRange> ranges,
-      Function<KeyRange, LeaseCalls.Ask<Page<T>>> request) {
+      Function<KeyRange, LeaseCalls.LeaseCall<Page<T>>> request) {
     this.calls = calls;
     this.request = request;
     this.unread = new ArrayDeque<>(ranges);

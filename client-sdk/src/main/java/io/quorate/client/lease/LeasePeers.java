@@ -54,10 +54,10 @@ public final class LeasePeers {
    * Registration of a key range in the lease owner region.
    *
    * @param grantRevision grant revision of the lease
-   * @param homeRevision revision of the log entry in the owner region
+   * @param ownerRevision revision of the log entry in the owner region
    * @param range recorded range, in which a revocation will search for keys
    */
-  public record Registered(long grantRevision, long homeRevision, KeyRange range) {}
+  public record Registered(long grantRevision, long ownerRevision, KeyRange range) {}
 
   /** A region has not executed its step of a revocation. */
   public static final class StepException extends RuntimeException {
@@ -86,7 +86,7 @@ public final class LeasePeers {
         .setId(lease)
         .setRange(Wire.range(range))
         .build();
-    LeaseCalls.Ask<Registered> call = new LeaseCalls.Ask<>(
+    LeaseCalls.LeaseCall<Registered> call = new LeaseCalls.LeaseCall<>(
         LeaseKeys.of(lease),
         null,
         false,
@@ -113,7 +113,7 @@ public final class LeasePeers {
   }
 
   /** Like {@link #revoke}, for a cluster below feature level {@link Protocol#CLOSED_LEASES}. */
-  public CompletableFuture<Long> strip(
+  public CompletableFuture<Long> deleteLeasedKeys(
       long lease, long grantRevision, List<KeyRange> ranges, Duration timeout) {
     Step step = new Step(lease, grantRevision, timeout, false);
     return parts(ranges, timeout).thenCompose(all -> deleteKeys(step, all));
@@ -249,7 +249,7 @@ public final class LeasePeers {
         .build();
     return calls
         .call(
-            new LeaseCalls.Ask<>(
+            new LeaseCalls.LeaseCall<>(
                 at,
                 span,
                 false,

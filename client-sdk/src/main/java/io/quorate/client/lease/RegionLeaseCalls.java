@@ -1,8 +1,8 @@
 package io.quorate.client.lease;
 
 import io.quorate.api.Internal;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
+import io.quorate.client.RequestContext;
 import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
@@ -33,23 +33,23 @@ public record RegionLeaseCalls(
     ScheduledExecutorService timers,
     Executor callbacks,
     Duration timeout,
-    AnswerMemory caller)
+    RequestContext caller)
     implements LeaseCalls {
   private static final Object UNKNOWN = new Object();
 
   public RegionLeaseCalls(
       RegionClient regions, ScheduledExecutorService timers, Executor callbacks, Duration timeout) {
-    this(regions, timers, callbacks, timeout, AnswerMemory.UNLIMITED);
+    this(regions, timers, callbacks, timeout, RequestContext.UNLIMITED);
   }
 
   @Override
   public LeaseCalls authorizedBy(Authorization authorization) {
     return new RegionLeaseCalls(
-        regions, timers, callbacks, timeout, AnswerMemory.of(authorization));
+        regions, timers, callbacks, timeout, RequestContext.of(authorization));
   }
 
   @Override
-  public <T> CompletableFuture<T> call(Ask<T> request, Duration timeout) {
+  public <T> CompletableFuture<T> call(LeaseCall<T> request, Duration timeout) {
     ComposedOperation<T> operation = new ComposedOperation<>(
         OpKind.LEASE,
         request.key(),
@@ -58,7 +58,7 @@ public record RegionLeaseCalls(
         /* respectsLocks= */ true,
         request.sizeBytes(),
         request.fill(),
-        request.answer(),
+        request.expectedBody(),
         request.result());
     return regions.execute(
         operation, regions.deadlineNanos(Optional.of(timeout)), /* direct= */ true, caller);

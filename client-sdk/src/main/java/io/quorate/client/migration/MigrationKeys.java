@@ -26,9 +26,6 @@ public final class MigrationKeys {
   /** Name of the lock of the process that migrates. */
   public static final Bytes LOCK = key("lock");
 
-  /** Exists while an operator wants the new cluster to be opened. */
-  public static final Bytes CUT_OVER = key("cut-over");
-
   /** Exists while no call may reach the old cluster. */
   public static final Bytes PAUSE = key("pause");
 

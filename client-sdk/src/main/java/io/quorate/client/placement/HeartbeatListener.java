@@ -14,7 +14,7 @@ public interface HeartbeatListener {
   void opened();
 
   /** Handles a response from PD. Its error, if any, does not concern leadership. */
-  void answered(HeartbeatResponse response);
+  void onResponse(HeartbeatResponse response);
 
   /** The stream was closed. A new one is being opened. */
   void broken(String reason);

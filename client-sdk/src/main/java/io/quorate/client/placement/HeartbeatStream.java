@@ -53,7 +53,7 @@ public final class HeartbeatStream implements AutoCloseable {
           @Override
           public void received(HeartbeatResponse message) {
             wait.onResponse();
-            listener.answered(message);
+            listener.onResponse(message);
           }
 
           @Override

@@ -208,11 +208,11 @@ public final class OracleClient {
   private Waiter request(int count, List<String> traces, Executor sender) {
     Waiter waiter =
         new Waiter(count, System.nanoTime() + config.requestTimeout().toNanos(), traces);
-    if (pending.getAndIncrement() >= config.maxPendingAsks()) {
+    if (pending.getAndIncrement() >= config.maxPendingRevisionRequests()) {
       pending.decrementAndGet();
       waiter.fail(new PlacementException(
           PlacementError.Code.BUSY,
-          "more than " + config.maxPendingAsks()
+          "more than " + config.maxPendingRevisionRequests()
               + " revision requests are pending (maxPendingAsks)"));
       return waiter;
     }

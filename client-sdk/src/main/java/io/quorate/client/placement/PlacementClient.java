@@ -366,7 +366,7 @@ public final class PlacementClient implements AutoCloseable {
    * @param region region as its leader knows it
    * @param count number of new regions
    */
-  public CompletableFuture<List<NewRegionIds>> askSplit(RegionDescriptor region, int count) {
+  public CompletableFuture<List<NewRegionIds>> requestSplit(RegionDescriptor region, int count) {
     return request(
             PlacementServiceGrpc.getAskSplitMethod(),
             envelope -> AskSplitRequest.newBuilder()

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  *     times that after failures
  * @param backoffMin shortest delay between attempts
  * @param backoffMax longest delay between attempts
- * @param maxPendingAsks maximum number of pending revision requests; further ones are refused
+ * @param maxPendingRevisionRequests maximum number of pending revision requests; further ones are
+ *     refused
  * @param maxOracleBatches maximum number of revision batches in flight; the next one fills
  *     meanwhile
  * @param tracer names the span that a request belongs to; the placement driver makes one below it
@@ -33,7 +34,7 @@ public record PlacementClientConfig(
     Duration attemptTimeout,
     Duration backoffMin,
     Duration backoffMax,
-    int maxPendingAsks,
+    int maxPendingRevisionRequests,
     int maxOracleBatches,
     RequestTracer tracer) {
   private static final int ATTEMPT_FACTOR_MAX = 4;
@@ -43,7 +44,7 @@ public record PlacementClientConfig(
     if (endpoints.isEmpty()) {
       throw new IllegalArgumentException("at least one placement driver address is needed");
     }
-    if (maxPendingAsks < 1 || maxOracleBatches < 1) {
+    if (maxPendingRevisionRequests < 1 || maxOracleBatches < 1) {
       throw new IllegalArgumentException("maxPendingAsks and maxOracleBatches must be 1 or more");
     }
   }
@@ -127,7 +128,7 @@ public record PlacementClientConfig(
     private Duration attemptTimeout = PlacementClientConfig.this.attemptTimeout;
     private Duration backoffMin = PlacementClientConfig.this.backoffMin;
     private Duration backoffMax = PlacementClientConfig.this.backoffMax;
-    private int maxPendingAsks = PlacementClientConfig.this.maxPendingAsks;
+    private int maxPendingRevisionRequests = PlacementClientConfig.this.maxPendingRevisionRequests;
     private int maxOracleBatches = PlacementClientConfig.this.maxOracleBatches;
     private RequestTracer tracer = PlacementClientConfig.this.tracer;
 
@@ -140,7 +141,7 @@ public record PlacementClientConfig(
           attemptTimeout,
           backoffMin,
           backoffMax,
-          maxPendingAsks,
+          maxPendingRevisionRequests,
           maxOracleBatches,
           tracer);
     }

@@ -17,7 +17,7 @@ public sealed interface Failure {
   boolean mayHaveHappened();
 
   /** The store returned a region error. */
-  record Answered(RegionError error) implements Failure {
+  record Rejected(RegionError error) implements Failure {
     @Override
     public String message() {
       return error.getClass().getSimpleName() + ": " + error.message();

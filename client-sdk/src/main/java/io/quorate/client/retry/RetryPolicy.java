@@ -46,7 +46,7 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
       return giveUp(unknown, Verdict.BUSY, failure.message());
     }
 
-    Retry retry = failure instanceof Failure.Answered regionFailure
+    Retry retry = failure instanceof Failure.Rejected regionFailure
         ? afterRegionError(attempt, regionFailure.error(), jitter)
         : afterServerError(attempt, jitter);
     if (retry.pauseMillis() >= attempt.remainingMillis()) {
@@ -60,7 +60,7 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
   }
 
   private static boolean isBusy(Failure failure) {
-    return failure instanceof Failure.Answered regionFailure
+    return failure instanceof Failure.Rejected regionFailure
         && regionFailure.error() instanceof RegionError.ServerBusy;
   }
 

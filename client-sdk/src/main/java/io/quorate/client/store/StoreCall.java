@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request on a {@link StoreConnection}. Between {@code submit} and the call of
- * {@link #answered} or {@link #failed} it belongs to the connection, whose loop calls all its
+ * {@link #onResponse} or {@link #failed} it belongs to the connection, whose loop calls all its
  * methods. Exactly one of the two is called once per submission. After that it may be submitted
  * again.
  *
@@ -112,7 +112,7 @@ public abstract class StoreCall {
   }
 
   /** Handles the response of the store. */
-  protected abstract void answered(Response response, Deliveries deliveries);
+  protected abstract void onResponse(Response response, Deliveries deliveries);
 
   /** Handles the end of this attempt without a response. */
   protected abstract void failed(Failure failure, Deliveries deliveries);

@@ -401,7 +401,7 @@ public final class StoreConnection implements AutoCloseable {
     for (int i = 0; i < calls.length; i++) {
       StoreCall call = calls[i];
       if (call != null) {
-        call.answered(responses.get(i), deliveries);
+        call.onResponse(responses.get(i), deliveries);
       }
     }
     if (lastLoggedCause != null) {

@@ -63,7 +63,7 @@ public sealed interface CommitEvent {
   record Silent(int part, String why) implements CommitEvent {}
 
   /** PD assigned a revision. */
-  record Stamped(long revision) implements CommitEvent {}
+  record RevisionAssigned(long revision) implements CommitEvent {}
 
   /** PD did not assign a revision. */
   record Unstamped(String why) implements CommitEvent {}
@@ -92,12 +92,12 @@ public sealed interface CommitEvent {
   record RolledBack(int part) implements CommitEvent {}
 
   /** A heartbeat is due. */
-  record BeatDue() implements CommitEvent {}
+  record HeartbeatDue() implements CommitEvent {}
 
   /**
    * The primary's region refused the heartbeat, since another transaction has rolled this one back.
    */
-  record BeatRefused() implements CommitEvent {}
+  record HeartbeatRefused() implements CommitEvent {}
 
   /** The deadline has passed, or the client is closing. */
   record TimeUp(String why) implements CommitEvent {}

@@ -1,10 +1,10 @@
 package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.RequestContext;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -105,14 +105,14 @@ public interface CommitRequests {
       RangeOptions options,
       boolean yields,
       long deadlineNanos,
-      AnswerMemory memory) {
+      RequestContext memory) {
     return range(range, options, yields, deadlineNanos);
   }
 
   /** Same, without a memory limit. An implementation overrides one of the two methods. */
   default CompletableFuture<RangeResult> range(
       KeyRange range, RangeOptions options, boolean yields, long deadlineNanos) {
-    return range(range, options, yields, deadlineNanos, AnswerMemory.UNLIMITED);
+    return range(range, options, yields, deadlineNanos, RequestContext.UNLIMITED);
   }
 
   /**
@@ -145,7 +145,7 @@ public interface CommitRequests {
   /**
    * Sends a heartbeat to the primary's region. Returns false if the transaction was rolled back.
    */
-  CompletableFuture<Boolean> beat(Head head, long deadlineNanos);
+  CompletableFuture<Boolean> sendHeartbeat(Head head, long deadlineNanos);
 
   /** Deletes the transaction record at the primary. A failure does no harm. */
   CompletableFuture<Void> forget(TransactionId id, long deadlineNanos);

@@ -147,7 +147,7 @@ final class CommitSession {
     Futures.ignore(nextHeartbeat.thenRun(() -> post(() -> {
       if (!coordinator.ended() && !dead) {
         awaitHeartbeat();
-        coordinator.on(new CommitEvent.BeatDue()).forEach(this::execute);
+        coordinator.on(new CommitEvent.HeartbeatDue()).forEach(this::execute);
       }
     })));
   }
@@ -225,9 +225,9 @@ final class CommitSession {
       resolve(resolve);
     } else if (step instanceof CommitStep.Pause pause) {
       pause(pause);
-    } else if (step instanceof CommitStep.Stamp) {
+    } else if (step instanceof CommitStep.RequestRevision) {
       requestRevision();
-    } else if (step instanceof CommitStep.Beat) {
+    } else if (step instanceof CommitStep.SendHeartbeat) {
       sendHeartbeat();
     } else if (step instanceof CommitStep.Forget) {
       Futures.ignore(requests.forget(head.id(), settlingDeadline()));
@@ -339,7 +339,7 @@ final class CommitSession {
   private void authorize(long revision) {
     Futures.onComplete(requests.confirmAuthorization(), (done, failure) -> {
       if (failure == null) {
-        onEvent(new CommitEvent.Stamped(revision));
+        onEvent(new CommitEvent.RevisionAssigned(revision));
       } else if (Futures.cause(failure) instanceof RefusedException refused) {
         post(() -> coordinator
             .on(new CommitEvent.Refused(
@@ -352,9 +352,9 @@ final class CommitSession {
   }
 
   private void sendHeartbeat() {
-    Futures.onComplete(requests.beat(head, deadlineNanos), (lives, failure) -> {
+    Futures.onComplete(requests.sendHeartbeat(head, deadlineNanos), (lives, failure) -> {
       if (failure == null && !lives) {
-        onEvent(new CommitEvent.BeatRefused());
+        onEvent(new CommitEvent.HeartbeatRefused());
       }
     });
   }

@@ -31,7 +31,7 @@ public sealed interface CommitStep {
   }
 
   /** Request a commit revision from PD. */
-  record Stamp() implements CommitStep {}
+  record RequestRevision() implements CommitStep {}
 
   /**
    * Commit the part with the primary key. This decides the transaction. Idempotent with the same
@@ -46,7 +46,7 @@ public sealed interface CommitStep {
   record RollBack(Part part) implements CommitStep {}
 
   /** Send a heartbeat to the primary's region. */
-  record Beat() implements CommitStep {}
+  record SendHeartbeat() implements CommitStep {}
 
   /** Delete the transaction record at the primary, since all parts are resolved. */
   record Forget() implements CommitStep {}

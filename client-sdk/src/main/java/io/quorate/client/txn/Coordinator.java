@@ -1,11 +1,11 @@
 package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
-import io.quorate.client.txn.CommitEvent.BeatDue;
-import io.quorate.client.txn.CommitEvent.BeatRefused;
 import io.quorate.client.txn.CommitEvent.CommitRefused;
 import io.quorate.client.txn.CommitEvent.Committed;
 import io.quorate.client.txn.CommitEvent.Conflicted;
+import io.quorate.client.txn.CommitEvent.HeartbeatDue;
+import io.quorate.client.txn.CommitEvent.HeartbeatRefused;
 import io.quorate.client.txn.CommitEvent.Locked;
 import io.quorate.client.txn.CommitEvent.LocksGone;
 import io.quorate.client.txn.CommitEvent.LocksStay;
@@ -14,9 +14,9 @@ import io.quorate.client.txn.CommitEvent.PauseOver;
 import io.quorate.client.txn.CommitEvent.Prewritten;
 import io.quorate.client.txn.CommitEvent.Pushed;
 import io.quorate.client.txn.CommitEvent.Refused;
+import io.quorate.client.txn.CommitEvent.RevisionAssigned;
 import io.quorate.client.txn.CommitEvent.RolledBack;
 import io.quorate.client.txn.CommitEvent.Silent;
-import io.quorate.client.txn.CommitEvent.Stamped;
 import io.quorate.client.txn.CommitEvent.TimeUp;
 import io.quorate.client.txn.CommitEvent.Unstamped;
 import io.quorate.client.txn.CommitEvent.Vanished;
@@ -172,10 +172,10 @@ public final class Coordinator {
   public List<CommitStep> on(CommitEvent event) {
     switch (event) {
       case TimeUp time -> onTimeUp(time.why());
-      case Stamped assigned -> onRevisionAssigned(assigned.revision());
+      case RevisionAssigned assigned -> onRevisionAssigned(assigned.revision());
       case Unstamped _ -> onRevisionFailed();
-      case BeatDue _ -> onHeartbeatDue();
-      case BeatRefused _ -> onHeartbeatRefused();
+      case HeartbeatDue _ -> onHeartbeatDue();
+      case HeartbeatRefused _ -> onHeartbeatRefused();
       case Moved moved -> onMoved(moved);
       case Silent silent -> onSilent(slots.get(silent.part()), silent.why());
       default -> {
@@ -290,7 +290,9 @@ public final class Coordinator {
   private void requestRevision() {
     phase = lastAgent ? Phase.COMMITTING : Phase.REQUESTING_REVISION;
     steps.add(
-        lastAgent ? new CommitStep.CommitPrimary(primarySlot().part, 0) : new CommitStep.Stamp());
+        lastAgent
+            ? new CommitStep.CommitPrimary(primarySlot().part, 0)
+            : new CommitStep.RequestRevision());
   }
 
   private void onRevisionAssigned(long number) {
@@ -298,7 +300,7 @@ public final class Coordinator {
       return;
     }
     if (number < minCommit) {
-      steps.add(new CommitStep.Stamp());
+      steps.add(new CommitStep.RequestRevision());
       return;
     }
     revision = number;
@@ -308,7 +310,7 @@ public final class Coordinator {
 
   private void onRevisionFailed() {
     if (phase == Phase.REQUESTING_REVISION) {
-      steps.add(new CommitStep.Stamp());
+      steps.add(new CommitStep.RequestRevision());
     }
   }
 
@@ -456,7 +458,7 @@ public final class Coordinator {
         || phase == Phase.REQUESTING_REVISION
         || phase == Phase.COMMITTING;
     if (lives && (phase != Phase.PREWRITING || primarySlot().state == PartState.HELD)) {
-      steps.add(new CommitStep.Beat());
+      steps.add(new CommitStep.SendHeartbeat());
     }
   }
 

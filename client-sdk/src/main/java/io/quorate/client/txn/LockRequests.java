@@ -60,7 +60,7 @@ public interface LockRequests {
       Bytes previous,
       long since,
       long ttlMillis,
-      long patienceMillis) {
+      long maxWaitMillis) {
     /** Returns the range from the first key to the last. */
     public KeyRange span() {
       return KeyRange.of(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
@@ -70,7 +70,7 @@ public interface LockRequests {
       return LockWaitRequest.newBuilder()
           .setRange(Wire.range(span()))
           .setTxnId(self.toByteString())
-          .setPatienceMs((int) patienceMillis)
+          .setPatienceMs((int) maxWaitMillis)
           .setOver(ttlMillis == 0)
           .setReservation(LockWaitRequest.Reservation.newBuilder()
               .addAllRanges(ranges.stream().map(Wire::range).toList())
@@ -114,9 +114,9 @@ public interface LockRequests {
    * @param since start revision of the transaction's first run; the oldest waiter is first in the
    *     queue. 0: the waiter takes no lock and only waits until no lock is left
    * @param self transaction whose own locks are ignored; empty: none
-   * @param patienceMillis maximum time to wait; 0: respond immediately
+   * @param maxWaitMillis maximum time to wait; 0: respond immediately
    */
-  record Wait(KeyRange range, boolean writes, long since, Bytes self, long patienceMillis) {}
+  record Wait(KeyRange range, boolean writes, long since, Bytes self, long maxWaitMillis) {}
 
   /**
    * Result of a wait.

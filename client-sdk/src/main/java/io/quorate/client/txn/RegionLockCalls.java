@@ -248,7 +248,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     return awaitRelease(
             wait.range(),
             LockWaitRequest.newBuilder()
-                .setPatienceMs((int) wait.patienceMillis())
+                .setPatienceMs((int) wait.maxWaitMillis())
                 .setSince(wait.since())
                 .setTxnId(wait.self().toByteString())
                 .setWrites(wait.writes()),

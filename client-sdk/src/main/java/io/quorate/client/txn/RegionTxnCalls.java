@@ -2,12 +2,12 @@ package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
 import io.quorate.auth.TxnSecret;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.OpKind;
@@ -57,7 +57,7 @@ public final class RegionTxnCalls implements CommitRequests {
     this.config = config;
     this.callbacks = callbacks;
     this.lastNumber = new AtomicLong();
-    this.sender = new StepSender(regions, TxnSecret.random(), AnswerMemory.UNLIMITED);
+    this.sender = new StepSender(regions, TxnSecret.random(), RequestContext.UNLIMITED);
     this.locks = new RegionLockCalls(regions, oracle, sender, config.transactions());
   }
 
@@ -66,7 +66,7 @@ public final class RegionTxnCalls implements CommitRequests {
     this.oracle = shared.oracle;
     this.config = shared.config;
     this.callbacks = shared.callbacks;
-    this.sender = new StepSender(regions, shared.sender.secret(), AnswerMemory.of(authorization));
+    this.sender = new StepSender(regions, shared.sender.secret(), RequestContext.of(authorization));
     this.locks = shared.locks;
     this.lastNumber = shared.lastNumber;
   }
@@ -146,7 +146,7 @@ public final class RegionTxnCalls implements CommitRequests {
       RangeOptions options,
       boolean yields,
       long deadlineNanos,
-      AnswerMemory memory) {
+      RequestContext memory) {
     return new RangeScan(
             regions,
             oracle,
@@ -173,7 +173,7 @@ public final class RegionTxnCalls implements CommitRequests {
       RangeOptions options,
       List<ForeignLock> locks,
       long deadlineNanos,
-      AnswerMemory memory) {
+      RequestContext memory) {
     return locks()
         .resolver()
         .settle(locks, deadlineNanos)
@@ -310,7 +310,7 @@ public final class RegionTxnCalls implements CommitRequests {
   }
 
   @Override
-  public CompletableFuture<Boolean> beat(Head head, long deadlineNanos) {
+  public CompletableFuture<Boolean> sendHeartbeat(Head head, long deadlineNanos) {
     TxnHeartbeatRequest body = TxnMessages.heartbeat(head);
     return sender.atPrimary(
         head.id(),

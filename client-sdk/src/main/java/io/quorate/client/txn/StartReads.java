@@ -1,10 +1,10 @@
 package io.quorate.client.txn;
 
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
@@ -34,7 +34,7 @@ record StartReads(
     int maxKeys,
     Predicate<KeyRange> yields,
     long deadlineNanos,
-    AnswerMemory memory) {
+    RequestContext memory) {
   /** Returns all keys of a range in key order. Fails if there are too many. */
   CompletableFuture<List<KeyValue>> whole(KeyRange range, boolean values) {
     RangeOptions options = RangeOptions.DEFAULT.withoutCount().withLimit(maxKeys + 1L);

@@ -1,7 +1,7 @@
 package io.quorate.client.txn;
 
 import io.quorate.auth.TxnSecret;
-import io.quorate.client.AnswerMemory;
+import io.quorate.client.RequestContext;
 import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Sends one step of a transaction to its region, with the secret that proves its coordinator.
  * Thread-safe.
  */
-record StepSender(RegionClient regions, TxnSecret secret, AnswerMemory caller) {
+record StepSender(RegionClient regions, TxnSecret secret, RequestContext caller) {
   <T> CompletableFuture<T> atPrimary(
       TransactionId id,
       int sizeBytes,

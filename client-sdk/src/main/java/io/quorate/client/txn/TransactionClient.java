@@ -1,13 +1,13 @@
 package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
@@ -185,7 +185,10 @@ public final class TransactionClient {
     return startRevision(attempt, deadlineNanos)
         .thenApply(start -> new LiveTransaction(
             reads(
-                start, range -> yields && range.isSingle(), deadlineNanos, AnswerMemory.UNLIMITED),
+                start,
+                range -> yields && range.isSingle(),
+                deadlineNanos,
+                RequestContext.UNLIMITED),
             key -> yields && attempt.reserved().isEmpty() && latches.isTaken(key, attempt.id())));
   }
 
@@ -202,7 +205,7 @@ public final class TransactionClient {
   }
 
   private StartReads reads(
-      long start, Predicate<KeyRange> yields, long deadlineNanos, AnswerMemory memory) {
+      long start, Predicate<KeyRange> yields, long deadlineNanos, RequestContext memory) {
     return new StartReads(requests, start, limits.maxKeys(), yields, deadlineNanos, memory);
   }
 
@@ -272,9 +275,9 @@ public final class TransactionClient {
         && conflict.inTheWay().stream().noneMatch(lock -> read.overlaps(lock.range()));
   }
 
-  /** Same as {@link #commit(Txn, long, AnswerMemory)}, without a memory limit. */
+  /** Same as {@link #commit(Txn, long, RequestContext)}, without a memory limit. */
   public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos) {
-    return commit(txn, deadlineNanos, AnswerMemory.UNLIMITED);
+    return commit(txn, deadlineNanos, RequestContext.UNLIMITED);
   }
 
   /**
@@ -282,7 +285,7 @@ public final class TransactionClient {
    *
    * @param memory receives the size of everything that is read; if it throws, nothing is written
    */
-  public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, AnswerMemory memory) {
+  public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, RequestContext memory) {
     return requests
         .limits(RequestLimits.forOperations(TxnRules.operations(txn)), deadlineNanos)
         .thenCompose(allowed -> {
@@ -301,7 +304,7 @@ public final class TransactionClient {
    * compares fail.
    */
   private CompletableFuture<TxnResult> firstAttempt(
-      Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext memory) {
     long known = requests.newestKnown();
     if (known == 0 || limits.attempts() == 1 || !Speculation.isConditionalWrite(txn)) {
       return attempt(txn, attempt, deadlineNanos, memory);
@@ -331,7 +334,7 @@ public final class TransactionClient {
   }
 
   private CompletableFuture<TxnResult> attempt(
-      Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext memory) {
     return attemptAt(requests.current(deadlineNanos), txn, attempt, deadlineNanos, memory);
   }
 
@@ -340,7 +343,7 @@ public final class TransactionClient {
       Txn txn,
       Attempt attempt,
       long deadlineNanos,
-      AnswerMemory memory) {
+      RequestContext memory) {
     return endOnFailure(current, attempt).thenCompose(start -> {
       Attempt started = attempt.at(start);
       boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
@@ -414,7 +417,7 @@ public final class TransactionClient {
                     options,
                     /* yields= */ false,
                     reads.deadlineNanos(),
-                    AnswerMemory.UNLIMITED)
+                    RequestContext.UNLIMITED)
                 .thenApply(found -> found.kvs().stream().findFirst()))
         .exceptionally(failure -> {
           throw OutcomeUnknownException.of(

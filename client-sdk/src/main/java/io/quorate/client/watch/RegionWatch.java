@@ -222,7 +222,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       return;
     }
     if (++refusals < session.refusalsMax()) {
-      failed(new Failure.Answered(error));
+      failed(new Failure.Rejected(error));
     } else {
       seek();
       session.endWithoutMemory(error.message());
@@ -401,7 +401,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   }
 
   private void learn(Failure failure) {
-    if (failure instanceof Failure.Answered regionFailure) {
+    if (failure instanceof Failure.Rejected regionFailure) {
       client.directory().learn(regionFailure.error(), route, peer);
     }
   }

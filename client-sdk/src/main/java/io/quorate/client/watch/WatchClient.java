@@ -47,7 +47,7 @@ public final class WatchClient implements AutoCloseable {
    * @param user user name in messages
    * @param callbacks runs the listeners
    */
-  public record Surroundings(
+  public record Dependencies(
       PlacementClient placement,
       ChannelFactory channels,
       RegionDirectory directory,
@@ -57,7 +57,7 @@ public final class WatchClient implements AutoCloseable {
       String user,
       Executor callbacks) {}
 
-  private final Surroundings context;
+  private final Dependencies context;
   private final LeaderSearch leaders;
   private final ScheduledExecutorService loop;
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
@@ -77,20 +77,20 @@ public final class WatchClient implements AutoCloseable {
 
   private boolean closed;
 
-  public WatchClient(Surroundings context) {
+  public WatchClient(Dependencies context) {
     this(context, LeaderSearch.NONE, new AtomicLong());
   }
 
-  public WatchClient(Surroundings context, LeaderSearch leaders) {
+  public WatchClient(Dependencies context, LeaderSearch leaders) {
     this(context, leaders, new AtomicLong());
   }
 
   /** Creates a client whose watches share the limit of buffered bytes with those of another one. */
-  public WatchClient(Surroundings context, LeaderSearch leaders, WatchClient other) {
+  public WatchClient(Dependencies context, LeaderSearch leaders, WatchClient other) {
     this(context, leaders, other.bufferedBytes);
   }
 
-  private WatchClient(Surroundings context, LeaderSearch leaders, AtomicLong bufferedBytes) {
+  private WatchClient(Dependencies context, LeaderSearch leaders, AtomicLong bufferedBytes) {
     this.leaders = leaders;
     this.bufferedBytes = bufferedBytes;
     this.context = context;

@@ -442,6 +442,6 @@ final class WatchSession extends PreemptiveAccount.Holder implements Watch {
   }
 
   static Failure failure(WatchResponse response) {
-    return new Failure.Answered(Wire.error(response.getMoved()));
+    return new Failure.Rejected(Wire.error(response.getMoved()));
   }
 }

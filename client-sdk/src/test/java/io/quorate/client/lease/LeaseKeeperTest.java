@@ -26,7 +26,7 @@ class LeaseKeeperTest {
   private final CompletableFuture<Response> response = new CompletableFuture<>();
   private final LeaseKeeper keeper = new LeaseKeeper(new LeaseCalls() {
     @Override
-    public <T> CompletableFuture<T> call(Ask<T> request, Duration timeout) {
+    public <T> CompletableFuture<T> call(LeaseCall<T> request, Duration timeout) {
       sentAt.complete(System.nanoTime());
       return response.thenApply(request.result());
     }

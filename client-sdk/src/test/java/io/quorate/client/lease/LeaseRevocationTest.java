@@ -38,7 +38,7 @@ class LeaseRevocationTest {
 
   private final LeaseClient leases = new LeaseClient(new LeaseCalls() {
     @Override
-    public <T> CompletableFuture<T> call(Ask<T> call, Duration timeout) {
+    public <T> CompletableFuture<T> call(LeaseCall<T> call, Duration timeout) {
       Request.Builder request = Request.newBuilder();
       call.fill().accept(request);
       if (request.hasLeaseRevoke()) {

@@ -194,7 +194,7 @@ class PlacementClientIT {
       }
 
       @Override
-      public void answered(HeartbeatResponse response) {
+      public void onResponse(HeartbeatResponse response) {
         responses.add(response);
       }
 
@@ -230,7 +230,7 @@ class PlacementClientIT {
       }
 
       @Override
-      public void answered(HeartbeatResponse response) {
+      public void onResponse(HeartbeatResponse response) {
         responses.add(response);
       }
 

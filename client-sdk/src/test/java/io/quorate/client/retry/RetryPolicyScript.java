@@ -71,7 +71,7 @@ class RetryPolicyScript {
       case "no-route" -> new Failure.NoRoute("nobody knows");
       case "overloaded" -> new Failure.Overloaded("too many");
       case "closed" -> new Failure.Closed(sent, "closed");
-      default -> new Failure.Answered(error(words[3], detail));
+      default -> new Failure.Rejected(error(words[3], detail));
     };
   }
 

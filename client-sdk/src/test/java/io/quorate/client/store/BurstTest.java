@@ -64,7 +64,7 @@ class BurstTest {
     }
 
     @Override
-    protected void answered(Response response, Deliveries deliveries) {}
+    protected void onResponse(Response response, Deliveries deliveries) {}
 
     @Override
     protected void failed(Failure failure, Deliveries deliveries) {}

@@ -63,7 +63,7 @@ class StoreConnectionTest {
     }
 
     @Override
-    protected void answered(Response response, Deliveries deliveries) {
+    protected void onResponse(Response response, Deliveries deliveries) {
       if (left == 0) {
         end.complete("answered");
       } else {

@@ -8,9 +8,9 @@ import io.quorate.client.txn.CommitEvent.Conflicted;
 import io.quorate.client.txn.CommitEvent.Moved;
 import io.quorate.client.txn.CommitEvent.Prewritten;
 import io.quorate.client.txn.CommitEvent.Pushed;
+import io.quorate.client.txn.CommitEvent.RevisionAssigned;
 import io.quorate.client.txn.CommitEvent.RolledBack;
 import io.quorate.client.txn.CommitEvent.Silent;
-import io.quorate.client.txn.CommitEvent.Stamped;
 import io.quorate.client.txn.CommitEvent.TimeUp;
 import io.quorate.client.txn.CommitEvent.Unstamped;
 import io.quorate.client.txn.CommitStep.Decide;
@@ -154,9 +154,9 @@ class CoordinatorProperties {
           send(commit.part(), () -> commit(commit.part(), commit.revision()));
         } else if (step instanceof CommitStep.RollBack back) {
           send(back.part(), () -> rollBack(back.part()));
-        } else if (step instanceof CommitStep.Stamp) {
-          onTheWay.add(
-              () -> onEvent(random.nextInt(8) == 0 ? new Unstamped("?") : new Stamped(++oracle)));
+        } else if (step instanceof CommitStep.RequestRevision) {
+          onTheWay.add(() -> onEvent(
+              random.nextInt(8) == 0 ? new Unstamped("?") : new RevisionAssigned(++oracle)));
         } else if (step instanceof CommitStep.Forget) {
           forgotten = true;
         } else if (step instanceof Decide decide) {

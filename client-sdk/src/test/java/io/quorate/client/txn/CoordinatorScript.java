@@ -12,9 +12,9 @@ import io.quorate.client.txn.CommitEvent.Moved;
 import io.quorate.client.txn.CommitEvent.Prewritten;
 import io.quorate.client.txn.CommitEvent.Pushed;
 import io.quorate.client.txn.CommitEvent.Refused;
+import io.quorate.client.txn.CommitEvent.RevisionAssigned;
 import io.quorate.client.txn.CommitEvent.RolledBack;
 import io.quorate.client.txn.CommitEvent.Silent;
-import io.quorate.client.txn.CommitEvent.Stamped;
 import io.quorate.client.txn.CommitEvent.TimeUp;
 import io.quorate.client.txn.CommitEvent.Vanished;
 import io.quorate.client.txn.CommitStep.Commit;
@@ -26,9 +26,9 @@ import io.quorate.client.txn.CommitStep.Forget;
 import io.quorate.client.txn.CommitStep.NotDone;
 import io.quorate.client.txn.CommitStep.Prewrite;
 import io.quorate.client.txn.CommitStep.Refusal;
+import io.quorate.client.txn.CommitStep.RequestRevision;
 import io.quorate.client.txn.CommitStep.Resolve;
 import io.quorate.client.txn.CommitStep.RollBack;
-import io.quorate.client.txn.CommitStep.Stamp;
 import io.quorate.client.txn.CommitStep.Unknown;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -68,8 +68,9 @@ class CoordinatorScript {
   private void beginToCommit() {
     begin();
     assertThat(coordinator.on(new Prewritten(2))).isEmpty();
-    assertThat(coordinator.on(new Prewritten(1))).containsExactly(new Stamp());
-    assertThat(coordinator.on(new Stamped(10))).containsExactly(new CommitPrimary(FIRST, 10));
+    assertThat(coordinator.on(new Prewritten(1))).containsExactly(new RequestRevision());
+    assertThat(coordinator.on(new RevisionAssigned(10)))
+        .containsExactly(new CommitPrimary(FIRST, 10));
   }
 
   @Test
@@ -147,18 +148,20 @@ class CoordinatorScript {
   @Test
   void refusedHeartbeatRollsNothingBackDuringTheCommit() {
     beginToCommit();
-    assertThat(coordinator.on(new CommitEvent.BeatDue())).containsExactly(new CommitStep.Beat());
-    assertThat(coordinator.on(new CommitEvent.BeatRefused())).isEmpty();
+    assertThat(coordinator.on(new CommitEvent.HeartbeatDue()))
+        .containsExactly(new CommitStep.SendHeartbeat());
+    assertThat(coordinator.on(new CommitEvent.HeartbeatRefused())).isEmpty();
     assertThat(coordinator.ended()).isFalse();
   }
 
   @Test
   void heartbeatsBeginWithThePrimaryLockAndARefusedOneAborts() {
     begin();
-    assertThat(coordinator.on(new CommitEvent.BeatDue())).isEmpty();
+    assertThat(coordinator.on(new CommitEvent.HeartbeatDue())).isEmpty();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
-    assertThat(coordinator.on(new CommitEvent.BeatDue())).containsExactly(new CommitStep.Beat());
-    assertThat(coordinator.on(new CommitEvent.BeatRefused()))
+    assertThat(coordinator.on(new CommitEvent.HeartbeatDue()))
+        .containsExactly(new CommitStep.SendHeartbeat());
+    assertThat(coordinator.on(new CommitEvent.HeartbeatRefused()))
         .containsExactly(new RollBack(FIRST), new RollBack(SECOND));
   }
 
@@ -177,8 +180,8 @@ class CoordinatorScript {
     begin();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
-    assertThat(coordinator.on(new Stamped(10))).isEmpty();
-    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new Stamp());
+    assertThat(coordinator.on(new RevisionAssigned(10))).isEmpty();
+    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new RequestRevision());
   }
 
   @Test
@@ -214,7 +217,7 @@ class CoordinatorScript {
     assertThat(coordinator.on(new LocksStay(2, List.of(younger))))
         .containsExactly(new CommitStep.Pause(2, List.of(younger), 0));
     assertThat(coordinator.on(new CommitEvent.PauseOver(2))).containsExactly(new Prewrite(SECOND));
-    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new Stamp());
+    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new RequestRevision());
   }
 
   @Test
@@ -223,7 +226,7 @@ class CoordinatorScript {
     assertThat(coordinator.on(new Locked(2, List.of(LOCK)))).hasSize(1);
     assertThat(coordinator.on(new LocksGone(2))).containsExactly(new Prewrite(SECOND));
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
-    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new Stamp());
+    assertThat(coordinator.on(new Prewritten(2))).containsExactly(new RequestRevision());
   }
 
   @Test
@@ -247,10 +250,11 @@ class CoordinatorScript {
   @Test
   void aPushedCommitTakesANewNumberAboveTheReader() {
     beginToCommit();
-    assertThat(coordinator.on(new Pushed(1, 10, 15))).containsExactly(new Stamp());
-    assertThat(coordinator.on(new Stamped(14))).containsExactly(new Stamp());
+    assertThat(coordinator.on(new Pushed(1, 10, 15))).containsExactly(new RequestRevision());
+    assertThat(coordinator.on(new RevisionAssigned(14))).containsExactly(new RequestRevision());
     assertThat(coordinator.on(new Pushed(1, 10, 15))).isEmpty();
-    assertThat(coordinator.on(new Stamped(15))).containsExactly(new CommitPrimary(FIRST, 15));
+    assertThat(coordinator.on(new RevisionAssigned(15)))
+        .containsExactly(new CommitPrimary(FIRST, 15));
     assertThat(coordinator.on(new Pushed(1, 10, 15))).isEmpty();
     assertThat(coordinator.on(new Committed(1, 15)))
         .containsExactly(new Decide(new Done(15)), new Commit(SECOND, 15));
@@ -306,7 +310,7 @@ class CoordinatorScript {
             new RollBack(SECOND),
             new Decide(new NotDone("not committed: its deadline was exceeded")));
     assertThat(coordinator.on(new Prewritten(2))).isEmpty();
-    assertThat(coordinator.on(new Stamped(10))).isEmpty();
+    assertThat(coordinator.on(new RevisionAssigned(10))).isEmpty();
   }
 
   @Test
@@ -320,8 +324,8 @@ class CoordinatorScript {
         .containsExactly(new Prewrite(left.numbered(2)), new Prewrite(right.numbered(3)));
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
     assertThat(coordinator.on(new Prewritten(2))).isEmpty();
-    assertThat(coordinator.on(new Prewritten(3))).containsExactly(new Stamp());
-    assertThat(coordinator.on(new Stamped(9)))
+    assertThat(coordinator.on(new Prewritten(3))).containsExactly(new RequestRevision());
+    assertThat(coordinator.on(new RevisionAssigned(9)))
         .containsExactly(new CommitPrimary(left.numbered(2), 9));
     assertThat(coordinator.on(new Committed(2, 9)))
         .containsExactly(new Decide(new Done(9)), new Commit(right.numbered(3), 9));

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public final class StrictSerializability {
   /** Maximum number of reported anomalies per history. */
-  public static final int TOLD_MAX = 10;
+  public static final int REPORTED_MAX = 10;
 
   private StrictSerializability() {}
 
@@ -33,7 +33,7 @@ public final class StrictSerializability {
         break;
       }
     }
-    return reported.size() > TOLD_MAX ? reported.subList(0, TOLD_MAX) : reported;
+    return reported.size() > REPORTED_MAX ? reported.subList(0, REPORTED_MAX) : reported;
   }
 
   private enum Level {

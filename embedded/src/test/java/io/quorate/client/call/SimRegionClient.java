@@ -1,8 +1,8 @@
 package io.quorate.client.call;
 
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.retry.Decision;
 import io.quorate.client.retry.Failure;
@@ -73,7 +73,7 @@ public final class SimRegionClient {
         operation.writes() ? ++sequence : 0,
         operation.hasIdempotencyKey(),
         /* direct= */ true,
-        AnswerMemory.UNLIMITED);
+        RequestContext.UNLIMITED);
     network.after(0, () -> owner.start(call));
     return call.future();
   }
@@ -120,7 +120,7 @@ public final class SimRegionClient {
       network.send(
           peer,
           call.request(network.nanos()).setRequestId(++requests).build(),
-          response -> end.run(() -> call.answered(response, deliveries)));
+          response -> end.run(() -> call.onResponse(response, deliveries)));
       // Later than the region's timeout, so that its response to that also occurs.
       Failure silence = new Failure.TimedOut(/* sent= */ true, "no response");
       network.after(2 * timeout, () -> end.run(() -> call.failed(silence, deliveries)));

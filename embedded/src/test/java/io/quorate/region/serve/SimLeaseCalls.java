@@ -36,7 +36,7 @@ final class SimLeaseCalls implements LeaseCalls {
   }
 
   @Override
-  public <T> CompletableFuture<T> call(Ask<T> call, Duration timeout) {
+  public <T> CompletableFuture<T> call(LeaseCall<T> call, Duration timeout) {
     return execute(new ComposedOperation<>(
         OpKind.LEASE,
         call.key(),
@@ -45,7 +45,7 @@ final class SimLeaseCalls implements LeaseCalls {
         /* respectsLocks= */ true,
         call.sizeBytes(),
         call.fill(),
-        call.answer(),
+        call.expectedBody(),
         call.result()));
   }
 

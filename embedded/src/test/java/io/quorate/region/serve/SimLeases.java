@@ -64,7 +64,7 @@ final class SimLeases {
         .peers
         .register(lease, range, SimLeaseCalls.NEVER)
         .thenApply(found -> found.map(known -> new LeaseOwnerClient.Registered(
-            known.grantRevision(), known.homeRevision(), known.range())));
+            known.grantRevision(), known.ownerRevision(), known.range())));
     for (int store = 1; store <= cluster.stores(); store++) {
       new Cleanup(store, weather, lateness).scan();
     }

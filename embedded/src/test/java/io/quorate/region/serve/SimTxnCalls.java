@@ -1,10 +1,10 @@
 package io.quorate.region.serve;
 
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.TxnOp;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.call.LockConflicts;
@@ -141,7 +141,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
       RangeOptions options,
       boolean yields,
       long deadlineNanos,
-      AnswerMemory memory) {
+      RequestContext memory) {
     return readsDelivered
         .thenCompose(sent -> read(new Scan(range, options.revision(), yields)))
         .thenApply(kvs -> Selecting.of(kvs, options, options.revision()));
@@ -390,7 +390,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
   }
 
   @Override
-  public CompletableFuture<Boolean> beat(Head head, long deadlineNanos) {
+  public CompletableFuture<Boolean> sendHeartbeat(Head head, long deadlineNanos) {
     TxnHeartbeatRequest.Builder body = TxnHeartbeatRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
         .setPrimary(head.id().primary().toByteString())
@@ -471,7 +471,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
   public CompletableFuture<Waited> await(Wait wait, long deadlineNanos) {
     LockWaitRequest.Builder body = LockWaitRequest.newBuilder()
         .setRange(Wire.range(wait.range()))
-        .setPatienceMs((int) wait.patienceMillis())
+        .setPatienceMs((int) wait.maxWaitMillis())
         .setSince(wait.since())
         .setTxnId(wait.self().toByteString())
         .setWrites(wait.writes());

@@ -3,15 +3,15 @@ package io.quorate.gateway.call;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import io.grpc.Status;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
+import io.quorate.client.RequestContext;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.RequestMemory.State;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Memory that one call of etcd's API uses: its request, the data that is read for its response,
  * then the response until it is written to the connection. Thread-safe.
  */
-public final class CallMemory implements AnswerMemory {
+public final class CallMemory implements RequestContext {
   private static final Context.Key<CallMemory> KEY = Context.key("quorate-call-memory");
 
   /** Reserved before a range is read: about the size of one page. */
@@ -72,7 +72,7 @@ public final class CallMemory implements AnswerMemory {
   private @Nullable LargeMessage largeResponse;
 
   @GuardedBy("this")
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   @GuardedBy("this")
   private boolean over;
@@ -89,7 +89,7 @@ public final class CallMemory implements AnswerMemory {
     this.disconnect = disconnect;
     this.wait = memory.maxWait();
     this.requests = memory.pool(Part.CALLS);
-    this.responseMemory = memory.pool(Part.ANSWERS);
+    this.responseMemory = memory.pool(Part.RESPONSES);
     this.ranges = memory.pool(Part.RANGES);
     this.smallResponses = memory.pool(State.SMALL_RESPONSES);
     this.openCalls = memory.pool(State.OPEN_CALLS);
@@ -257,7 +257,7 @@ public final class CallMemory implements AnswerMemory {
    * Returns the same memory with a lower limit, for a response that can be built as a
    * {@link LargeMessage} instead.
    */
-  public AnswerMemory ofSmallResponse() {
+  public RequestContext ofSmallResponse() {
     long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
     return counting(bytes -> {
       if (used() + bytes > most) {
@@ -268,8 +268,8 @@ public final class CallMemory implements AnswerMemory {
   }
 
   /** Returns a view of this call that counts what is read in another way. */
-  public AnswerMemory counting(AnswerMemory counter) {
-    return new AnswerMemory() {
+  public RequestContext counting(RequestContext counter) {
+    return new RequestContext() {
       @Override
       public void add(long bytes) {
         counter.add(bytes);
@@ -366,7 +366,7 @@ public final class CallMemory implements AnswerMemory {
       reserved = bytes;
     }
     if (unread == null && (bytes >= NOTICED_BYTES || account.used() > account.limit() / 16)) {
-      unread = UnreadAnswerTimeout.start(
+      unread = UnreadResponseTimeout.start(
           bytes,
           wait,
           () -> isSmall

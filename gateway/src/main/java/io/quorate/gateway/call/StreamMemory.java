@@ -6,7 +6,7 @@ import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.Reservation;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public final class StreamMemory {
   private boolean over;
 
   @GuardedBy("this")
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   /** Creates the memory of the call that the current thread serves. */
   public StreamMemory(RequestMemory memory) {
@@ -52,7 +52,7 @@ public final class StreamMemory {
       unread.close();
     }
     if (!over) {
-      unread = UnreadAnswerTimeout.start(PAGE_BYTES, wait, pool::isContended, disconnect);
+      unread = UnreadResponseTimeout.start(PAGE_BYTES, wait, pool::isContended, disconnect);
     }
   }
 

@@ -19,7 +19,7 @@ import io.quorate.client.transport.ChannelFutures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
   private long arriving;
 
   private boolean refused;
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   HttpMemoryHandler(RequestMemory memory) {
     this.ofPort = memory;
@@ -98,7 +98,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     ChannelPromise written = promise;
     if (message instanceof ByteBufHolder content && content.content().isReadable()) {
       int bytes = content.content().readableBytes();
-      MemoryPool responseMemory = memory(ctx).pool(Part.ANSWERS);
+      MemoryPool responseMemory = memory(ctx).pool(Part.RESPONSES);
       responseMemory.add(bytes);
       written = promise.unvoid();
       ChannelFutures.ignore(written.addListener(done -> responseMemory.release(bytes)));
@@ -119,10 +119,10 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     }
     if (!ctx.channel().isWritable()) {
       RequestMemory memory = memory(ctx);
-      unread = UnreadAnswerTimeout.start(
+      unread = UnreadResponseTimeout.start(
           0,
           memory.maxWait(),
-          () -> memory.pool(Part.ANSWERS).isContended()
+          () -> memory.pool(Part.RESPONSES).isContended()
               || memory.pool(Part.RANGES).isContended(),
           () -> {
             ChannelFutures.ignore(ctx.close());

@@ -9,7 +9,7 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.State;
 import io.quorate.memory.Reservation;
 import io.quorate.memory.SpoolQueue;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -83,7 +83,7 @@ final class InboundStream {
   private boolean admitted;
 
   private @Nullable Reservation held;
-  private @Nullable UnreadAnswerTimeout slowSender;
+  private @Nullable UnreadResponseTimeout slowSender;
   private @Nullable Future<?> expiry;
 
   /** All received bytes that gRPC has not; null while there are none. */
@@ -184,7 +184,7 @@ final class InboundStream {
 
   private boolean tryAdmit() {
     MemoryPool arriving = memory.pool(State.ARRIVING_MESSAGES);
-    slowSender = UnreadAnswerTimeout.start(
+    slowSender = UnreadResponseTimeout.start(
         remaining, memory.maxWait(), arriving::isContended, transport::disconnect);
     held = new Reservation(arriving);
     if (held.tryHold(remaining)) {
@@ -217,7 +217,7 @@ final class InboundStream {
     if (!unread.admitsMore()) {
       if (held != null && slowSender == null) {
         // The message keeps its reservation for as long as the service does not read.
-        slowSender = UnreadAnswerTimeout.start(
+        slowSender = UnreadResponseTimeout.start(
             remaining, memory.maxWait(), spooled::isContended, transport::disconnect);
       }
     } else if (prefixRead < PREFIX_BYTES || admitted) {

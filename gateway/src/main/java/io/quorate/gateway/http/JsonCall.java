@@ -64,7 +64,7 @@ final class JsonCall {
     this.services = services;
     this.method = method;
     this.maxValues = BodyLimits.of(memory).values();
-    this.responses = memory.pool(RequestMemory.Part.ANSWERS);
+    this.responses = memory.pool(RequestMemory.Part.RESPONSES);
     this.writer = writer;
   }
 

@@ -6,12 +6,12 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.RequestContext;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
@@ -148,7 +148,7 @@ public final class KvService extends KVGrpc.KVImplBase {
    * much is reserved.
    */
   private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
-    return small(keys, options, memory.counting(AnswerMemory.UNLIMITED)).thenCompose(whole -> {
+    return small(keys, options, memory.counting(RequestContext.UNLIMITED)).thenCompose(whole -> {
       int bytes = whole.getSerializedSize();
       return memory.tryHold(bytes)
           ? CompletableFuture.<Object>completedFuture(whole)
@@ -165,7 +165,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private CompletableFuture<RangeResponse> small(
-      KeyRange keys, RangeOptions options, AnswerMemory memory) {
+      KeyRange keys, RangeOptions options, RequestContext memory) {
     if (options.revision() == 0) {
       return read(keys, options, memory)
           .thenApply(result -> KvResponses.range(headers.at(result.revision()), result));
@@ -185,7 +185,7 @@ public final class KvService extends KVGrpc.KVImplBase {
    * count. A separate count would scan a large region for each page.
    */
   private CompletableFuture<RangeResult> scan(
-      KeyRange keys, RangeOptions options, AnswerMemory memory) {
+      KeyRange keys, RangeOptions options, RequestContext memory) {
     boolean all = !options.countOnly()
         && options.limit() == 0
         && options.filter().equals(RevisionFilter.NONE);
@@ -202,7 +202,7 @@ public final class KvService extends KVGrpc.KVImplBase {
    * serve.
    */
   private CompletableFuture<RangeResult> read(
-      KeyRange keys, RangeOptions options, AnswerMemory memory) {
+      KeyRange keys, RangeOptions options, RequestContext memory) {
     Supplier<CompletableFuture<RangeResult>> fromLeaders =
         () -> scan(keys, options.withoutStale(), memory).thenApply(result -> {
           returned.returnedCurrent(result.revision());
@@ -237,7 +237,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           () -> small(
               KvRequests.range(request.getKey(), request.getRangeEnd()),
               timed(KvRequests.options(request), time),
-              AnswerMemory.UNLIMITED));
+              RequestContext.UNLIMITED));
       return;
     }
     try {
@@ -254,7 +254,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       if (keys.isEmpty()) {
         // No page would be read, and so no revision would be known or checked.
         UnaryResponder.send(
-            new Wrapped(responseObserver), () -> small(keys, options, AnswerMemory.UNLIMITED));
+            new Wrapped(responseObserver), () -> small(keys, options, RequestContext.UNLIMITED));
       } else {
         new RangeStream(client, headers, keys, options, call, new StreamMemory(memory)).begin();
       }

@@ -11,7 +11,7 @@ import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.SpoolFile;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ public final class LargeMessage implements AutoCloseable {
   private boolean closed;
 
   @GuardedBy("this")
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   /**
    * Creates an empty message.
@@ -260,7 +260,7 @@ public final class LargeMessage implements AutoCloseable {
    */
   public synchronized void limitReadTime(Runnable disconnect) {
     if (!closed && unread == null) {
-      unread = UnreadAnswerTimeout.start(size, memory.maxWait(), pool::isContended, disconnect);
+      unread = UnreadResponseTimeout.start(size, memory.maxWait(), pool::isContended, disconnect);
     }
   }
 

@@ -102,7 +102,7 @@ final class LeaseLists {
     if (!pages.hasNext()) {
       return CompletableFuture.completedFuture(true);
     }
-    Reservation page = new Reservation(memory.pool(Part.ANSWERS));
+    Reservation page = new Reservation(memory.pool(Part.RESPONSES));
     return page.await(PAGE_BYTES, MEMORY_WAIT)
         .thenComposeAsync(
             held -> response.isClosed()

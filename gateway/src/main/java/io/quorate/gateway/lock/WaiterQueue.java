@@ -2,7 +2,6 @@ package io.quorate.gateway.lock;
 
 import io.grpc.Context;
 import io.grpc.Status;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
@@ -13,6 +12,7 @@ import io.quorate.client.PutResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.RequestContext;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
@@ -50,14 +50,14 @@ public final class WaiterQueue {
 
   private final QuorateClient client;
   private final MemoryPool memory;
-  private final AnswerMemory caller;
+  private final RequestContext caller;
 
   /** @param memory holds the waiting calls; further ones are refused */
   public WaiterQueue(QuorateClient client, MemoryPool memory) {
-    this(client, memory, AnswerMemory.UNLIMITED);
+    this(client, memory, RequestContext.UNLIMITED);
   }
 
-  private WaiterQueue(QuorateClient client, MemoryPool memory, AnswerMemory caller) {
+  private WaiterQueue(QuorateClient client, MemoryPool memory, RequestContext caller) {
     this.memory = memory;
     this.client = client;
     this.caller = caller;
@@ -65,7 +65,8 @@ public final class WaiterQueue {
 
   /** Returns the queue whose writes need the permission of the call that this thread serves. */
   WaiterQueue ofCurrentCall() {
-    return new WaiterQueue(client, memory, AnswerMemory.of(CallMemory.current().authorization()));
+    return new WaiterQueue(
+        client, memory, RequestContext.of(CallMemory.current().authorization()));
   }
 
   /** Deletes the key of a place, whichever revision has created it. */

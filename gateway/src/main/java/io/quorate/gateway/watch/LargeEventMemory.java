@@ -5,7 +5,7 @@ import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.Reservation;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,7 +37,7 @@ final class LargeEventMemory {
   private boolean waiting;
 
   /** Set while events are in the transport. */
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   private SharedEncodings.@Nullable Encoding shared;
 
@@ -65,7 +65,7 @@ final class LargeEventMemory {
     if (reservation.tryHold(wanted)) {
       sent++;
       stop(unread);
-      unread = UnreadAnswerTimeout.start(bytes, maxWait, pool::isContended, disconnect);
+      unread = UnreadResponseTimeout.start(bytes, maxWait, pool::isContended, disconnect);
       return true;
     }
     waiting = true;
@@ -93,7 +93,7 @@ final class LargeEventMemory {
     shared = encoding;
     reservation.release();
     stop(unread);
-    unread = UnreadAnswerTimeout.start(bytes, maxWait, pool::isContended, disconnect);
+    unread = UnreadResponseTimeout.start(bytes, maxWait, pool::isContended, disconnect);
   }
 
   private void leave() {
@@ -124,7 +124,7 @@ final class LargeEventMemory {
     leave();
   }
 
-  private static void stop(@Nullable UnreadAnswerTimeout timeout) {
+  private static void stop(@Nullable UnreadResponseTimeout timeout) {
     if (timeout != null) {
       timeout.close();
     }

@@ -113,7 +113,7 @@ class WebSocketTest {
     client.finishAndReleaseAll();
     assertThat(cancelled).isTrue();
     assertThat(requests.used()).isZero();
-    assertThat(memory.pool(RequestMemory.Part.ANSWERS).used()).isZero();
+    assertThat(memory.pool(RequestMemory.Part.RESPONSES).used()).isZero();
     services.shutdownNow();
     server.shutdownNow();
   }

@@ -218,8 +218,8 @@ public record ClusterImage(
   /**
    * Returns the GC safe point: the compacted revision or the lowest GC barrier, whichever is lower.
    */
-  public long floor() {
-    return history.floor(marks.compacted());
+  public long gcSafePoint() {
+    return history.gcSafePoint(marks.compacted());
   }
 
   /** Applies what the stores know about a lost cluster to this empty state. */

@@ -103,7 +103,7 @@ public record Namespaces(NamespaceTable table, Map<Integer, Content> contents, L
     all.put(info.getId(), content);
     return new Namespaces(table, all, nonces)
         .with(info.toBuilder()
-            .setGcSafePoint(content.history().floor(info.getCompacted()))
+            .setGcSafePoint(content.history().gcSafePoint(info.getCompacted()))
             .setAuthRevision(content.auth().revision())
             .setRestoring(
                 content.history().gcBarriers().keySet().stream().anyMatch(GcBarrier::isOfRestore))

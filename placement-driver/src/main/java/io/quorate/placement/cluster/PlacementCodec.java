@@ -117,7 +117,7 @@ public final class PlacementCodec {
       return seal(CHANGE_AUTH, out -> writeBytes(out, auth.change().toByteArray()));
     }
     if (record instanceof UpdateSchedulerOverrides sample) {
-      return seal(SCHEDULER_OVERRIDES, out -> writePlanning(out, sample.notes()));
+      return seal(SCHEDULER_OVERRIDES, out -> writePlanning(out, sample.overrides()));
     }
     if (record instanceof RaiseFeatureLevel raise) {
       return seal(RAISE_FEATURE_LEVEL, out -> out.writeLong(raise.level()));

@@ -21,7 +21,7 @@ public record History(SortedMap<String, GcBarrier> gcBarriers, TimeMap times, lo
   /**
    * Returns the GC safe point: the compacted revision or the lowest barrier, whichever is lower.
    */
-  public long floor(long compacted) {
+  public long gcSafePoint(long compacted) {
     return gcBarriers.values().stream().mapToLong(GcBarrier::revision).reduce(compacted, Math::min);
   }
 

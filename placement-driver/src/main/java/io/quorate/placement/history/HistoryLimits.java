@@ -5,7 +5,7 @@ package io.quorate.placement.history;
  *
  * @param retention how much history automatic compaction keeps
  * @param sampleMillis interval between two samples of age and revision
- * @param noteMillis interval between two samples that are written to PD's log; a change of leader
+ * @param logMillis interval between two samples that are written to PD's log; a change of leader
  *     loses the samples since the last one
  * @param lookMillis interval between two checks for an automatic compaction
  * @param usersMayCompact whether every authenticated user may compact; otherwise only root may
@@ -13,22 +13,22 @@ package io.quorate.placement.history;
 public record HistoryLimits(
     Retention retention,
     long sampleMillis,
-    long noteMillis,
+    long logMillis,
     long lookMillis,
     boolean usersMayCompact) {
   public HistoryLimits {
-    if (sampleMillis < 1 || noteMillis < sampleMillis || lookMillis < 1) {
+    if (sampleMillis < 1 || logMillis < sampleMillis || lookMillis < 1) {
       throw new IllegalArgumentException("the sample interval must be at least one millisecond");
     }
   }
 
   /** Creates settings with which only root may compact. */
-  public HistoryLimits(Retention retention, long sampleMillis, long noteMillis, long checkMillis) {
-    this(retention, sampleMillis, noteMillis, checkMillis, false);
+  public HistoryLimits(Retention retention, long sampleMillis, long logMillis, long checkMillis) {
+    this(retention, sampleMillis, logMillis, checkMillis, false);
   }
 
   public HistoryLimits withUsersMayCompact(boolean allowed) {
-    return new HistoryLimits(retention, sampleMillis, noteMillis, lookMillis, allowed);
+    return new HistoryLimits(retention, sampleMillis, logMillis, lookMillis, allowed);
   }
 
   /**

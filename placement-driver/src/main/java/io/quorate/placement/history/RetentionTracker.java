@@ -29,7 +29,7 @@ public final class RetentionTracker {
   public record Compaction(long to) implements Due {}
 
   /** A sample that would be lost by a change of leader. */
-  public record Note(TimeMap.Sample sample) implements Due {}
+  public record RecordSample(TimeMap.Sample sample) implements Due {}
 
   /** An expired barrier with its number of renewals at that time. */
   public record Expired(String name, long renewals) implements Due {}
@@ -89,11 +89,11 @@ public final class RetentionTracker {
       }
     }
     TimeMap.Sample last = times.last();
-    long interval = last.revision() == recordedRevision ? IDLE_SAMPLE_MILLIS : limits.noteMillis();
+    long interval = last.revision() == recordedRevision ? IDLE_SAMPLE_MILLIS : limits.logMillis();
     if (last.age() - recordedAge >= interval) {
       recordedAge = last.age();
       recordedRevision = last.revision();
-      return Optional.of(new Note(last));
+      return Optional.of(new RecordSample(last));
     }
     return expired(history, nowNanos).stream().findFirst().map(over -> over);
   }

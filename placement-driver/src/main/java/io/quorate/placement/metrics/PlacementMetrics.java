@@ -107,7 +107,7 @@ public final class PlacementMetrics {
         .register(registry);
   }
 
-  public void answered(int requestCount, long numbers) {
+  public void onResponse(int requestCount, long numbers) {
     oracleRequests.increment(requestCount);
     deprecatedOracleRequests.increment(requestCount);
     revisions.increment((double) numbers);
@@ -126,7 +126,7 @@ public final class PlacementMetrics {
     windowExtensions.increment();
   }
 
-  public void storeBeat() {
+  public void onStoreHeartbeat() {
     storeHeartbeats.increment();
   }
 
@@ -148,7 +148,7 @@ public final class PlacementMetrics {
     planningRound.record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  public void regionBeats(int accepted, int refused) {
+  public void onRegionHeartbeats(int accepted, int refused) {
     regionHeartbeats.increment(accepted);
     regionHeartbeatsRefused.increment(refused);
   }

@@ -142,7 +142,7 @@ final class PlacementNodeAssembly {
     PlacementGroup group = group(log, rebuild, addresses, metrics);
     HealthMeters.bind(metrics, group, space);
     ScheduleHost schedules = new ScheduleHost(group, System::nanoTime, metrics);
-    group.registry().obey(schedules);
+    group.registry().setCommandSource(schedules);
     HistoryHost history = history(group, metrics);
     RecoveryHost recovery =
         new RecoveryHost(group, new EpochHost(group, restore()), System::nanoTime);

@@ -222,7 +222,7 @@ public final class OracleHost {
         refusal = notLeader();
       } else if (witness.isPresent() && !exhausted) {
         witnessed = true;
-      } else if (waitingRequests + requests.size() > limits.waitingAsksMax()) {
+      } else if (waitingRequests + requests.size() > limits.waitingRequestsMax()) {
         refusal = error(
             PlacementError.Code.BUSY,
             waitingRequests + " revision requests are already queued; retry later");
@@ -349,7 +349,7 @@ public final class OracleHost {
       return;
     }
     extendIfDue();
-    metrics.answered(revisionAllocation.responseCount(), revisionAllocation.revisionCount());
+    metrics.onResponse(revisionAllocation.responseCount(), revisionAllocation.revisionCount());
     revisionAllocation.send();
     refuse(revisionAllocation.ahead(), behind(revisionAllocation));
   }

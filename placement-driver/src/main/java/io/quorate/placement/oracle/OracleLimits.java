@@ -8,15 +8,15 @@ import io.quorate.model.Protocol;
  * @param windowSize least number of revisions that are persisted ahead of use; more at high rates
  *     of writes
  * @param countMax revisions of one request; at most half of the window
- * @param waitingAsksMax requests that may wait for a confirmation; further ones are answered with
- *     BUSY
+ * @param waitingRequestsMax requests that may wait for a confirmation; further ones are answered
+ *     with BUSY
  */
-public record OracleLimits(long windowSize, int countMax, int waitingAsksMax) {
+public record OracleLimits(long windowSize, int countMax, int waitingRequestsMax) {
   public OracleLimits {
-    if (countMax < 1 || windowSize < 2L * countMax || waitingAsksMax < 1) {
-      throw new IllegalArgumentException(
-          "oracle limits: window " + windowSize + " must be at least twice the " + countMax
-              + " revisions of one request, and " + waitingAsksMax + " queued requests at least 1");
+    if (countMax < 1 || windowSize < 2L * countMax || waitingRequestsMax < 1) {
+      throw new IllegalArgumentException("oracle limits: window " + windowSize
+          + " must be at least twice the " + countMax + " revisions of one request, and "
+          + waitingRequestsMax + " queued requests at least 1");
     }
   }
 

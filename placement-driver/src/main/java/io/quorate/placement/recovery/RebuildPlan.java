@@ -53,7 +53,7 @@ public record RebuildPlan(
    * @param revision newest revision that any store has seen
    * @param compacted revision up to which any store has removed old versions
    */
-  public record Told(
+  public record Reports(
       long clusterId,
       Collection<StoreDescriptor> stores,
       List<RegionDescriptor> regions,
@@ -61,7 +61,7 @@ public record RebuildPlan(
       long revision,
       long compacted) {}
 
-  public static RebuildPlan of(Told reported) {
+  public static RebuildPlan of(Reports reported) {
     Set<StoreId> known = new TreeSet<>();
     reported.stores().forEach(store -> known.add(store.id()));
     Set<StoreId> missing = new TreeSet<>();

@@ -319,7 +319,7 @@ public final class RecoveryPlanner {
         State.RECOVERABLE,
         region.survivors(),
         region.writesMayBeLost(),
-        region.note(),
+        region.detail(),
         Optional.of(new StuckRegion.Order(best.region().epoch(), voters, least)));
   }
 

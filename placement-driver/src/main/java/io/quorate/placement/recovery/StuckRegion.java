@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param region newest known descriptor
  * @param survivors the most up-to-date one first
  * @param writesMayBeLost whether acknowledged writes may be missing on all survivors
- * @param note why the region cannot continue or what it waits for; empty if it can continue
+ * @param detail why the region cannot continue or what it waits for; empty if it can continue
  * @param order command that continues the region; only if it is recoverable
  */
 public record StuckRegion(
@@ -20,7 +20,7 @@ public record StuckRegion(
     State state,
     List<Survivor> survivors,
     boolean writesMayBeLost,
-    String note,
+    String detail,
     Optional<Order> order) {
   /** What can be done for the region. */
   public enum State {

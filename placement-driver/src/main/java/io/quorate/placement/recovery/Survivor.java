@@ -2,7 +2,6 @@ package io.quorate.placement.recovery;
 
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
-import java.util.Comparator;
 
 /**
  * A surviving replica that can continue its region, as reported by its store.
@@ -21,11 +20,4 @@ public record Survivor(
     long logIndex,
     long applied,
     long revision,
-    boolean leading) {
-  /** Orders the most up-to-date log first, as elections compare logs (Raft paper, 5.4.1). */
-  public static final Comparator<Survivor> MOST_UP_TO_DATE = Comparator.comparingLong(
-          Survivor::logTerm)
-      .thenComparingLong(Survivor::logIndex)
-      .reversed()
-      .thenComparing(Survivor::store);
-}
+    boolean leading) {}

@@ -41,10 +41,10 @@ public sealed interface AddressClaim {
   /**
    * What the leader knows about heartbeats of a store.
    *
-   * @param heard whether this leader has received a heartbeat of the store
+   * @param reported whether this leader has received a heartbeat of the store
    * @param silence time since the last heartbeat, or since the start of the leader's term
    */
-  record Heard(boolean heard, Duration silence) {}
+  record Contact(boolean reported, Duration silence) {}
 
   /** Heartbeats that were in transit when a store died arrive within this time. */
   Duration LATE_HEARTBEATS = Duration.ofSeconds(3);
@@ -58,7 +58,7 @@ public sealed interface AddressClaim {
   static AddressClaim judge(
       ClusterImage image,
       StoreDescriptor newcomer,
-      Function<StoreId, Heard> heartbeatState,
+      Function<StoreId, Contact> heartbeatState,
       Duration waited,
       Duration timeout) {
     Optional<StoreDescriptor> owner = image.stores().values().stream()
@@ -70,18 +70,18 @@ public sealed interface AddressClaim {
       return new Free();
     }
     StoreDescriptor old = owner.get();
-    Heard reported = heartbeatState.apply(old.id());
+    Contact contact = heartbeatState.apply(old.id());
     String holder = "address " + shared(old, newcomer) + " belongs to store " + old.id();
-    if (reported.silence().compareTo(timeout) >= 0) {
+    if (contact.silence().compareTo(timeout) >= 0) {
       return new Release(old.id(), release(old));
     }
-    if (reported.heard() && waited.minus(reported.silence()).compareTo(LATE_HEARTBEATS) > 0) {
+    if (contact.reported() && waited.minus(contact.silence()).compareTo(LATE_HEARTBEATS) > 0) {
       return new Taken(
           holder
               + ", which is up: use another --listen and --peer-listen (or --advertise and --peer-advertise) for this store");
     }
     return new Undecided(
-        holder + ", which sent a heartbeat " + reported.silence().toSeconds()
+        holder + ", which sent a heartbeat " + contact.silence().toSeconds()
             + " s ago: its address can be taken over after " + timeout.toSeconds()
             + " s without heartbeats");
   }

@@ -13,15 +13,15 @@ import java.util.Set;
  *
  * @param stores every store that ever joined
  * @param regions in key order
- * @param damaged ids of replicas whose data differs from their leaders', by region, as reported by
- *     their stores
+ * @param corruptReplicas ids of replicas whose data differs from their leaders', by region, as
+ *     reported by their stores
  * @param sinceNanos start of the leader's term
  * @param nowNanos time of this snapshot
  */
 public record ClusterInfo(
     List<StoreInfo> stores,
     List<RegionInfo> regions,
-    Map<RegionId, Set<Long>> damaged,
+    Map<RegionId, Set<Long>> corruptReplicas,
     long sinceNanos,
     long nowNanos) {
   /**

@@ -51,12 +51,12 @@ public final class HeartbeatTracker {
     /**
      * The region map was updated.
      *
-     * @param shapeChanged whether range or members changed, so that the descriptor must be
+     * @param descriptorChanged whether range or members changed, so that the descriptor must be
      *     persisted
      * @param moved whether descriptor or leader changed, so that watchers must be notified
      * @param others other regions whose pending descriptors were added with it
      */
-    record Accepted(boolean shapeChanged, boolean moved, List<RegionInfo> others)
+    record Accepted(boolean descriptorChanged, boolean moved, List<RegionInfo> others)
         implements Verdict {
       public Accepted {
         others = List.copyOf(others);
@@ -153,7 +153,7 @@ public final class HeartbeatTracker {
    *
    * @param children regions that were split from this one, as its leader reports
    */
-  public Verdict hear(RegionInfo region, List<RegionDescriptor> children, long nowNanos) {
+  public Verdict onRegionReport(RegionInfo region, List<RegionDescriptor> children, long nowNanos) {
     RegionDescriptor descriptor = region.descriptor();
     RegionInfo known = byId.get(descriptor.id());
     boolean isKnown = known != null && known.descriptor().equals(descriptor);

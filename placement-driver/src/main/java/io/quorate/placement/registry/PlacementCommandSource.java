@@ -13,7 +13,7 @@ public interface PlacementCommandSource {
   /** Provides no commands. */
   PlacementCommandSource NONE = new PlacementCommandSource() {
     @Override
-    public List<PlacementCommand> heard(StoreId from, RegionInfo region) {
+    public List<PlacementCommand> onReport(StoreId from, RegionInfo region) {
       return List.of();
     }
 
@@ -24,7 +24,7 @@ public interface PlacementCommandSource {
   };
 
   /** Returns the next commands for a region after its leader has reported it. */
-  List<PlacementCommand> heard(StoreId from, RegionInfo region);
+  List<PlacementCommand> onReport(StoreId from, RegionInfo region);
 
   /**
    * Returns whether a replica may be on the store although it is not a member yet, because an

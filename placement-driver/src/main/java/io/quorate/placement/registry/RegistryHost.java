@@ -100,7 +100,7 @@ public final class RegistryHost {
   }
 
   /** Sets the source of commands. */
-  public synchronized void obey(PlacementCommandSource orders) {
+  public synchronized void setCommandSource(PlacementCommandSource orders) {
     source = orders;
   }
 
@@ -110,7 +110,7 @@ public final class RegistryHost {
     }
     term = newTerm;
     heartbeatTracker = new HeartbeatTracker(
-        image.get(), nanoTime.getAsLong(), limits.get().vacancyPatience().toNanos());
+        image.get(), nanoTime.getAsLong(), limits.get().vacancyTimeout().toNanos());
     storesReported = image.get().stores();
     unrecorded.clear();
     liveness.clear();
@@ -161,7 +161,8 @@ public final class RegistryHost {
 
   /** Processes and answers a heartbeat. The caller has checked the envelope. */
   @SuppressWarnings("ReferenceEquality") // Identity is meant.
-  public synchronized void beat(ReplySink<HeartbeatResponse> sink, HeartbeatRequest request) {
+  public synchronized void onHeartbeat(
+      ReplySink<HeartbeatResponse> sink, HeartbeatRequest request) {
     if (heartbeatTracker == null) {
       sink.send(HeartbeatResponse.newBuilder().setError(notLeader.get()).build());
       return;
@@ -173,7 +174,7 @@ public final class RegistryHost {
         .record(store, request.getStore(), held(request), request.getFull(), now);
     heartbeatTracker.stores().recordCorrupt(store, corruptReplicas(request));
     heartbeatTracker.lost(store, request.getLostRegionsList());
-    metrics.storeBeat();
+    metrics.onStoreHeartbeat();
     List<PlacementCommand> orders = new ArrayList<>();
     int refused = 0;
 
@@ -184,13 +185,13 @@ public final class RegistryHost {
       RegionInfo region = RegionInfo.of(heartbeat, before, now);
       List<RegionDescriptor> children =
           heartbeat.getBornList().stream().map(Wire::region).toList();
-      HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(region, children, now);
+      HeartbeatTracker.Verdict verdict = heartbeatTracker.onRegionReport(region, children, now);
       if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
 
         heartbeatTracker.ended(heartbeat.getEndedRegionsList());
         record(region);
         accepted.others().forEach(this::record);
-        orders.addAll(source.heard(store, region));
+        orders.addAll(source.onReport(store, region));
       } else if (verdict instanceof HeartbeatTracker.Verdict.Refused stale) {
         refused++;
         LOG.debug("store heartbeat rejected: pd={} store={}", stale.why(), store);
@@ -201,7 +202,7 @@ public final class RegistryHost {
         heartbeatTracker.checks().add(check);
       }
     }
-    metrics.regionBeats(request.getRegionsCount() - refused, refused);
+    metrics.onRegionHeartbeats(request.getRegionsCount() - refused, refused);
     StoreLine line = lines.get(store);
     if (line == null || line.sink != sink) {
       line = new StoreLine(sink);
@@ -251,7 +252,7 @@ public final class RegistryHost {
     HeartbeatResponse.Builder response = HeartbeatResponse.newBuilder()
         .setFeatureLevel(now.featureLevel())
         .setCompacted(now.marks().compacted())
-        .setFloor(now.floor());
+        .setFloor(now.gcSafePoint());
     if (heartbeatTracker != null) {
       ClusterLiveness health = health(heartbeatTracker);
       health.fullStores().forEach(full -> response.addFullStores(full.value()));
@@ -303,7 +304,7 @@ public final class RegistryHost {
   }
 
   /** Returns a snapshot of the heartbeat data; empty if this member is not the leader. */
-  public synchronized Optional<ClusterInfo> heard() {
+  public synchronized Optional<ClusterInfo> reported() {
     HeartbeatTracker open = heartbeatTracker;
     if (open == null) {
       return Optional.empty();

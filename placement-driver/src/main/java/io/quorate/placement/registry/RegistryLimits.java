@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param liveness time without heartbeats after which a store's state changes
  * @param lookupMax regions in one response
  * @param ordersMax commands in one heartbeat response; the rest follows in the next responses
- * @param vacancyPatience how long a region's new descriptor waits for reports about the rest of its
+ * @param vacancyTimeout how long a region's new descriptor waits for reports about the rest of its
  *     former range
  * @param staleReplicaAge age at which a replica that is not a member of its region is deleted
  */
@@ -21,7 +21,7 @@ public record RegistryLimits(
     LivenessLimits liveness,
     int lookupMax,
     int ordersMax,
-    Duration vacancyPatience,
+    Duration vacancyTimeout,
     Duration staleReplicaAge) {
   public static RegistryLimits defaults() {
     return new RegistryLimits(
@@ -59,11 +59,11 @@ public record RegistryLimits(
     private LivenessLimits liveness = RegistryLimits.this.liveness;
     private int lookupMax = RegistryLimits.this.lookupMax;
     private int ordersMax = RegistryLimits.this.ordersMax;
-    private Duration vacancyPatience = RegistryLimits.this.vacancyPatience;
+    private Duration vacancyTimeout = RegistryLimits.this.vacancyTimeout;
     private Duration staleReplicaAge = RegistryLimits.this.staleReplicaAge;
 
     RegistryLimits build() {
-      return new RegistryLimits(liveness, lookupMax, ordersMax, vacancyPatience, staleReplicaAge);
+      return new RegistryLimits(liveness, lookupMax, ordersMax, vacancyTimeout, staleReplicaAge);
     }
   }
 }

@@ -186,7 +186,7 @@ public final class ClusterView {
   }
 
   /** Returns the view with these damaged replicas: their data differs from their leaders'. */
-  public ClusterView withDamaged(Map<RegionId, Set<Long>> replicas) {
+  public ClusterView withCorruptReplicas(Map<RegionId, Set<Long>> replicas) {
     return new ClusterView(
         stores,
         indexOfId,
@@ -341,7 +341,7 @@ public final class ClusterView {
   }
 
   /** Returns the share of regions whose leader has reported since this PD became the leader. */
-  public double heardShare() {
+  public double reportedShare() {
     int reported = 0;
     for (RegionInfo region : regions) {
       reported += region.leader().isPresent() ? 1 : 0;

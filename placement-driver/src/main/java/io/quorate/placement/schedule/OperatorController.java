@@ -64,7 +64,7 @@ public final class OperatorController {
    *
    * @param number sequence number in this term, from 1
    * @param step index of the current step
-   * @param note why it ended, or what it waits for
+   * @param detail why it ended, or what it waits for
    * @param endedNanos 0 while it is running
    */
   public record Progress(
@@ -72,13 +72,13 @@ public final class OperatorController {
       Operator operator,
       int step,
       State state,
-      String note,
+      String detail,
       long startedNanos,
       long stepNanos,
       long endedNanos) {
     Progress at(int nextStep, long nowNanos) {
       return new Progress(
-          number, operator, nextStep, state, note, startedNanos, nowNanos, endedNanos);
+          number, operator, nextStep, state, detail, startedNanos, nowNanos, endedNanos);
     }
 
     Progress ended(State how, String reason, long nowNanos) {
@@ -168,7 +168,7 @@ public final class OperatorController {
    * Processes the report of a region's leader. Completes the steps that the report shows as done,
    * and returns the next command.
    */
-  public Optional<Dispatch> heard(RegionInfo region, long nowNanos) {
+  public Optional<Dispatch> onReport(RegionInfo region, long nowNanos) {
     Progress progress = running.get(region.descriptor().id());
     if (progress == null) {
       return Optional.empty();
@@ -301,7 +301,7 @@ public final class OperatorController {
             region.get(),
             silent,
             nowNanos - progress.stepNanos() > OVERDUE * timeoutNanos(step, region.get()));
-        heard(region.get(), nowNanos).ifPresent(due::add);
+        onReport(region.get(), nowNanos).ifPresent(due::add);
       }
     }
     coolingDown.values().removeIf(progress -> !isCoolingDown(progress, nowNanos));
@@ -435,7 +435,7 @@ public final class OperatorController {
       if (isCoolingDown(progress, nowNanos)) {
         rest.put(
             id,
-            "its last operator ended recently (" + progress.state() + ": " + progress.note()
+            "its last operator ended recently (" + progress.state() + ": " + progress.detail()
                 + "), operator-retry-pause is not over");
       }
     });

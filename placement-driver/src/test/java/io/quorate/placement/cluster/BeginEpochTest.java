@@ -65,7 +65,7 @@ class BeginEpochTest {
     for (int namespace : new int[] {0, 1}) {
       assertThat(snapshot.in(namespace).history().gcBarriers()).isNotEmpty();
       assertThat(image.in(namespace).history().gcBarriers()).isEmpty();
-      assertThat(image.in(namespace).floor()).isEqualTo(500 + ClusterEpochs.REVISION_GAP);
+      assertThat(image.in(namespace).gcSafePoint()).isEqualTo(500 + ClusterEpochs.REVISION_GAP);
     }
     assertThat(image.auth()).isEqualTo(snapshot.auth());
     assertThat(image.nextNamespace()).isEqualTo(2);

@@ -66,9 +66,9 @@ class ClusterImageProperties {
     assertThat(after.lastId()).isGreaterThanOrEqualTo(before.lastId());
     assertThat(after.marks().compacted()).isGreaterThanOrEqualTo(before.marks().compacted());
     assertThat(after.marks().compacted()).isLessThanOrEqualTo(after.revisionBound() + 1);
-    assertThat(after.floor())
+    assertThat(after.gcSafePoint())
         .as("what may be removed never shrinks, whatever barriers come and go")
-        .isBetween(before.floor(), after.marks().compacted());
+        .isBetween(before.gcSafePoint(), after.marks().compacted());
     assertThat(after.lastStoreId()).isGreaterThanOrEqualTo(before.lastStoreId());
     assertThat(after.featureLevel()).isGreaterThanOrEqualTo(before.featureLevel());
     assertThat(after.stores().keySet()).containsAll(before.stores().keySet());

@@ -58,17 +58,17 @@ class HistoryRulesTest {
         .image()
         .with(new SetGcBarrier(barrier("high", 40)))
         .image();
-    assertThat(held.floor()).isEqualTo(10);
+    assertThat(held.gcSafePoint()).isEqualTo(10);
     ClusterImage compacted = held.with(new Compact(60, 2)).image();
-    assertThat(compacted.floor()).isEqualTo(20);
+    assertThat(compacted.gcSafePoint()).isEqualTo(20);
     ClusterImage released =
         compacted.with(new DeleteGcBarrier("low", DeleteGcBarrier.RELEASED)).image();
-    assertThat(released.floor()).isEqualTo(40);
+    assertThat(released.gcSafePoint()).isEqualTo(40);
 
     assertThat(reason(released.with(new SetGcBarrier(barrier("late", 59)))))
         .as("what lies below the compacted revision may be gone")
         .isEqualTo(ProposalResult.Reason.COMPACTED);
-    assertThat(released.with(new SetGcBarrier(barrier("late", 60))).image().floor())
+    assertThat(released.with(new SetGcBarrier(barrier("late", 60))).image().gcSafePoint())
         .isEqualTo(40);
   }
 
@@ -77,7 +77,8 @@ class HistoryRulesTest {
     ClusterImage old = AT_100.with(new Compact(50, 1)).image();
     ClusterImage image = old.withFeatureLevel(Protocol.LASTING_COPIES);
     for (String name : List.of("restore@1", "migration@1")) {
-      assertThat(image.with(new SetGcBarrier(barrier(name, 1))).image().floor()).isOne();
+      assertThat(image.with(new SetGcBarrier(barrier(name, 1))).image().gcSafePoint())
+          .isOne();
       assertThat(reason(old.with(new SetGcBarrier(barrier(name, 1)))))
           .isEqualTo(ProposalResult.Reason.COMPACTED);
     }

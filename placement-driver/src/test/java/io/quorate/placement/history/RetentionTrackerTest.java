@@ -45,7 +45,7 @@ class RetentionTrackerTest {
     history = history.with(barrier);
     while (revision < Duration.ofDays(30).toSeconds()) {
       step();
-      assertThat(history.floor(compacted)).isLessThanOrEqualTo(1);
+      assertThat(history.gcSafePoint(compacted)).isLessThanOrEqualTo(1);
       if (revision > 2 * HOUR_SECONDS) {
         assertThat(revision - compacted).isBetween(HOUR_SECONDS, HOUR_SECONDS + 600);
       }
@@ -57,6 +57,6 @@ class RetentionTrackerTest {
     }
     assertThat(history.gcBarriers()).as("at the end of its time to live").isNotEmpty();
     step();
-    assertThat(history.floor(compacted)).isEqualTo(compacted);
+    assertThat(history.gcSafePoint(compacted)).isEqualTo(compacted);
   }
 }

@@ -131,7 +131,7 @@ class TimeMapProperties {
             works.now(revision, nanos + (real - startedAt) * 1_000_000, random.nextLong());
         works.sample(now);
         RetentionTracker.Due due = works.due(log, now, compacted, nanos).orElse(null);
-        if (due instanceof RetentionTracker.Note sample) {
+        if (due instanceof RetentionTracker.RecordSample sample) {
           log = log.with(log.times().with(sample.sample()));
         } else if (due instanceof RetentionTracker.Compaction compaction) {
           compacted = compaction.to();
@@ -169,7 +169,7 @@ class TimeMapProperties {
       works.sample(now);
       RetentionTracker.Due due =
           works.due(log, now, compacted, millis * 1_000_000).orElse(null);
-      if (due instanceof RetentionTracker.Note sample) {
+      if (due instanceof RetentionTracker.RecordSample sample) {
         log = log.with(log.times().with(sample.sample()));
       } else if (due instanceof RetentionTracker.Compaction compaction) {
         compacted = compaction.to();

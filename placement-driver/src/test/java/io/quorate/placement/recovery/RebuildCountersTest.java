@@ -106,7 +106,7 @@ class RebuildCountersTest {
       assertThat(copy.getPhase()).isEqualTo(InboundCopy.Phase.COPYING);
       assertThat(copy.getSource()).isEqualTo("backup");
       assertThat(copy.getRun()).isNotEqualTo(77);
-      assertThat(each.floor()).isOne();
+      assertThat(each.gcSafePoint()).isOne();
     }
 
     assertThat(rebuilt(

@@ -48,8 +48,8 @@ class RebuildPlanTest {
   }
 
   private static RebuildPlan plan(List<RegionDescriptor> regions, long revision) {
-    return RebuildPlan.of(
-        new RebuildPlan.Told(7, List.of(store(1), store(2), store(3)), regions, 60, revision, 400));
+    return RebuildPlan.of(new RebuildPlan.Reports(
+        7, List.of(store(1), store(2), store(3)), regions, 60, revision, 400));
   }
 
   @Test
@@ -120,7 +120,7 @@ class RebuildPlanTest {
 
   @Test
   void idsContinueAboveThoseThatOnlyALogNames() {
-    RebuildPlan plan = RebuildPlan.of(new RebuildPlan.Told(1, List.of(), List.of(), 10, 0, 0));
+    RebuildPlan plan = RebuildPlan.of(new RebuildPlan.Reports(1, List.of(), List.of(), 10, 0, 0));
     long assignedAfterAnEarlierRebuild = plan.record().lastId() + 5;
 
     assertThat(plan.withId(assignedAfterAnEarlierRebuild).record().lastId())

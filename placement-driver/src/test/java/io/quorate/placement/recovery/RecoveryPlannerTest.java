@@ -125,7 +125,7 @@ class RecoveryPlannerTest {
     assertThat(plan(child, parent)).singleElement().satisfies(stuck -> {
       assertThat(stuck.state()).isEqualTo(State.BLOCKED);
       assertThat(stuck.order()).isEmpty();
-      assertThat(stuck.note()).contains("region 2 owns");
+      assertThat(stuck.detail()).contains("region 2 owns");
     });
   }
 

@@ -95,7 +95,7 @@ class ReplicaReportsTest {
           stored(Map.of(CHILD.id(), Map.of(FIRST, NOTHING), PARENT.id(), Map.of(FIRST, parent)));
 
       assertThat(keys.missing()).isEmpty();
-      assertThat(keys.annotate(gone).note()).contains("store 1 has keys", "region 7");
+      assertThat(keys.annotate(gone).detail()).contains("store 1 has keys", "region 7");
     }
   }
 }

@@ -41,7 +41,7 @@ class AddressClaimTest {
     return AddressClaim.judge(
         image,
         newcomer,
-        id -> new AddressClaim.Heard(true, Duration.ofSeconds(silentSeconds)),
+        id -> new AddressClaim.Contact(true, Duration.ofSeconds(silentSeconds)),
         Duration.ofSeconds(waitedSeconds),
         TIMEOUT);
   }

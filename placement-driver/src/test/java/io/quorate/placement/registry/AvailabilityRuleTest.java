@@ -80,7 +80,7 @@ class AvailabilityRuleTest {
         0,
         0);
     assertThat(heartbeatTracker.isLeaderFresh(id, 0, 10)).isFalse();
-    heartbeatTracker.hear(region, List.of(), 5);
+    heartbeatTracker.onRegionReport(region, List.of(), 5);
     assertThat(heartbeatTracker.isLeaderFresh(id, 14, 10)).isTrue();
     assertThat(heartbeatTracker.isLeaderFresh(id, 15, 10)).isFalse();
 

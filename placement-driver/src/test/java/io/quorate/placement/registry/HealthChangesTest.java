@@ -162,7 +162,7 @@ class HealthChangesTest {
       case 5 -> unreported.add(region.id());
       case 6 -> {
         unreported.add(region.id());
-        registry.beat(
+        registry.onHeartbeat(
             sink,
             heartbeat(report.getLeader().getStoreId())
                 .addLostRegions(region.id().value())
@@ -263,7 +263,7 @@ class HealthChangesTest {
         }
       }
       if (!silent.contains(store)) {
-        registry.beat(sink, heartbeat.build());
+        registry.onHeartbeat(sink, heartbeat.build());
       }
     }
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests with a script which heartbeats PD accepts. Input: {@code beat ID START END
+ * Tests with a script which heartbeats PD accepts. Input: {@code onHeartbeat ID START END
  * VERSION.MEMBERSHIP TERM LEADER}.
  */
 class HeartbeatScript {
@@ -31,12 +31,13 @@ class HeartbeatScript {
     String[] words = line.split(" ", -1);
     StringBuilder text = new StringBuilder();
     if (words[0].equals("beat")) {
-      HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(region(words), List.of(), 0);
+      HeartbeatTracker.Verdict verdict =
+          heartbeatTracker.onRegionReport(region(words), List.of(), 0);
       if (verdict instanceof HeartbeatTracker.Verdict.Refused refused) {
         text.append("refused: ").append(refused.why()).append('\n');
       } else if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
         text.append("accepted")
-            .append(accepted.shapeChanged() ? ", new shape" : "")
+            .append(accepted.descriptorChanged() ? ", new shape" : "")
             .append(accepted.moved() ? ", told to watchers" : "")
             .append(accepted.others().isEmpty() ? "" : ", with those that waited for it")
             .append('\n');

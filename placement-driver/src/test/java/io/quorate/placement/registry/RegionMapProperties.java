@@ -59,7 +59,7 @@ class RegionMapProperties {
 
   private static ClusterImage receive(
       HeartbeatTracker heartbeatTracker, ClusterImage image, RegionDescriptor region) {
-    HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(
+    HeartbeatTracker.Verdict verdict = heartbeatTracker.onRegionReport(
         new RegionInfo(region, Optional.of(region.peers().get(0)), 1, 0, 0), List.of(), 0);
     assertTiles(descriptors(heartbeatTracker));
     ClusterImage after = image;

@@ -92,23 +92,23 @@ class RegistryHostTest {
     HeartbeatRequest stalled =
         heartbeat(1).setStore(StoreStats.newBuilder().setDiskStalled(true)).build();
     Supplier<StoreDescriptor.State> liveness =
-        () -> registry.heard().orElseThrow().stores().get(0).liveness();
-    registry.beat(sink, heartbeat(1).build());
+        () -> registry.reported().orElseThrow().stores().get(0).liveness();
+    registry.onHeartbeat(sink, heartbeat(1).build());
 
     now += Duration.ofSeconds(59).toNanos();
-    registry.beat(sink, stalled);
+    registry.onHeartbeat(sink, stalled);
     assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.UP);
     now += Duration.ofSeconds(2).toNanos();
-    registry.beat(sink, stalled);
+    registry.onHeartbeat(sink, stalled);
     assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.DOWN);
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.UP);
   }
 
   @Test
   void followerReportsTheLeader() {
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     assertThat(sink.last().getError()).isEqualTo(NOT_LEADER);
     assertThat(registry.lookup(KeyRange.ALL, 0).getError()).isEqualTo(NOT_LEADER);
     assertThat(registry.stores()).isEmpty();
@@ -118,11 +118,11 @@ class RegistryHostTest {
   void ordersAreRepeatedUntilTheStoreHoldsItsRegions() {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).setFull(true).build());
+    registry.onHeartbeat(sink, heartbeat(1).setFull(true).build());
     assertThat(sink.last().getOrdersList()).hasSize(2);
-    registry.beat(sink, heartbeat(1).addHeldRegions(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).addHeldRegions(1).build());
     assertThat(sink.last().getOrdersList()).hasSize(1);
-    registry.beat(
+    registry.onHeartbeat(
         sink,
         heartbeat(1).addRegions(led(image.founding().get(1).descriptor(), 1, 2)).build());
     assertThat(sink.last().getOrdersList()).isEmpty();
@@ -138,7 +138,7 @@ class RegistryHostTest {
         List.of(Peer.voter(2, 4), Peer.voter(1, 99)));
     replay(new UpdateRegions(List.of(moved)));
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).setFull(true).build());
+    registry.onHeartbeat(sink, heartbeat(1).setFull(true).build());
     assertThat(sink.last().getOrdersList())
         .extracting(order -> order.getCreate().getRegion().getRegionId())
         .containsExactly(2L);
@@ -148,9 +148,9 @@ class RegistryHostTest {
   void storeListIsSentOnceAndOnEveryChange() {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     assertThat(sink.last().getStoresList()).hasSize(2);
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     assertThat(sink.last().getStoresList()).isEmpty();
     replay(new RegisterStore(new StoreDescriptor(
         StoreId.NONE, 103, "h3:1", "h3:2", Map.of(), StoreDescriptor.State.UP)));
@@ -163,7 +163,7 @@ class RegistryHostTest {
     cluster();
 
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     registry.onLeadershipLost(4);
     assertThat(registry.isLeading()).as("an old term's end is no news").isTrue();
     registry.onLeadershipLost(5);
@@ -181,7 +181,7 @@ class RegistryHostTest {
     RegionDescriptor grown = new RegionDescriptor(
         first().id(), first().range(), new RegionEpoch(1, 2), first().peers());
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).addRegions(led(grown, 1, 2)).build());
+    registry.onHeartbeat(sink, heartbeat(1).addRegions(led(grown, 1, 2)).build());
     assertThat(registry.unrecorded(10)).containsExactly(grown);
     replay(new UpdateRegions(List.of(grown)));
     assertThat(registry.unrecorded(10)).isEmpty();
@@ -191,14 +191,14 @@ class RegistryHostTest {
   void silentStoresBecomeDisconnectedThenDownAndUpAfterAHeartbeat() {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     assertThat(registry.alive()).containsExactly(new StoreId(1));
     now += Duration.ofSeconds(10).toNanos();
     assertThat(states()).containsExactly(StoreState.DISCONNECTED, StoreState.DISCONNECTED);
     assertThat(registry.alive()).isEmpty();
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     now += Duration.ofSeconds(50).toNanos();
-    registry.beat(sink, heartbeat(1).build());
+    registry.onHeartbeat(sink, heartbeat(1).build());
     assertThat(states()).containsExactly(StoreState.UP, StoreState.DOWN);
     registry.tick();
   }

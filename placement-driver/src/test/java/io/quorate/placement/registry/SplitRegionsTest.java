@@ -32,7 +32,7 @@ class SplitRegionsTest {
   }
 
   private HeartbeatTracker.Verdict receive(RegionDescriptor region, RegionDescriptor... children) {
-    return heartbeatTracker.hear(
+    return heartbeatTracker.onRegionReport(
         new RegionInfo(region, Optional.of(LEADER), 5, 0, 0), List.of(children), 7);
   }
 
@@ -89,12 +89,12 @@ class SplitRegionsTest {
     RegionDescriptor rest = region(1, 2, "m", "");
     RegionInfo whole = new RegionInfo(region(1, 1, "", ""), Optional.of(LEADER), 5, 0, 0);
     RegionInfo cut = new RegionInfo(rest, Optional.of(LEADER), 5, 0, 0);
-    impatient.hear(whole, List.of(), 0);
-    assertThat(impatient.hear(cut, List.of(), 100))
+    impatient.onRegionReport(whole, List.of(), 0);
+    assertThat(impatient.onRegionReport(cut, List.of(), 100))
         .isInstanceOf(HeartbeatTracker.Verdict.Waits.class);
-    assertThat(impatient.hear(cut, List.of(), 109))
+    assertThat(impatient.onRegionReport(cut, List.of(), 109))
         .isInstanceOf(HeartbeatTracker.Verdict.Waits.class);
-    assertThat(impatient.hear(cut, List.of(), 110))
+    assertThat(impatient.onRegionReport(cut, List.of(), 110))
         .isInstanceOf(HeartbeatTracker.Verdict.Accepted.class);
     assertThat(impatient.regions()).containsExactly(cut);
   }

@@ -34,7 +34,7 @@ class StaleReplicaTest {
         1,
         0,
         0);
-    heartbeatTracker.hear(region, List.of(), 0);
+    heartbeatTracker.onRegionReport(region, List.of(), 0);
   }
 
   private void holds(Map<RegionId, Long> held, boolean full, long at, Long... tombstones) {

@@ -68,7 +68,7 @@ class OperatorControllerTest {
 
   private String onMessage(RegionInfo region, long at) {
     return operatorController
-        .heard(region, at)
+        .onReport(region, at)
         .map(dispatch -> "s" + dispatch.store() + " "
             + dispatch.order().toString().replaceAll("\\s+", " ").strip())
         .orElse("");
@@ -120,7 +120,7 @@ class OperatorControllerTest {
         operatorController.running(), id -> Optional.of(region), lost, lost, SECOND);
 
     assertThat(operatorController.running()).isEmpty();
-    assertThat(last().note()).isEqualTo("store 5 is down or being drained");
+    assertThat(last().detail()).isEqualTo("store 5 is down or being drained");
   }
 
   @Test
@@ -170,7 +170,7 @@ class OperatorControllerTest {
     admit(move, start, 0);
     assertThat(onMessage(region(1, 2, Set.of(), ONE, ONE, TWO), 1)).isEmpty();
     assertThat(last().state()).isEqualTo(OperatorController.State.CANCELLED);
-    assertThat(last().note()).contains("changed by another process");
+    assertThat(last().detail()).contains("changed by another process");
     assertThat(operatorController.busy(2).resting()).containsKey(new RegionId(7));
     assertThat(operatorController.busy(11 * SECOND).resting()).isEmpty();
   }
@@ -208,7 +208,7 @@ class OperatorControllerTest {
         store -> false,
         2 * SECOND);
     assertThat(last().state()).isEqualTo(OperatorController.State.CANCELLED);
-    assertThat(last().note()).contains("has changed");
+    assertThat(last().detail()).contains("has changed");
   }
 
   @Test
@@ -237,7 +237,7 @@ class OperatorControllerTest {
         .as("its store refuses the merge for ever")
         .isEmpty();
     assertThat(last().state()).isEqualTo(OperatorController.State.CANCELLED);
-    assertThat(last().note()).contains("only voters");
+    assertThat(last().detail()).contains("only voters");
   }
 
   @Test
@@ -284,7 +284,7 @@ class OperatorControllerTest {
         store -> store.value() == 4,
         store -> true,
         1);
-    assertThat(last().note()).contains("store 4 is down");
+    assertThat(last().detail()).contains("store 4 is down");
     admit(move, start, 11 * SECOND);
     operatorController.tick(
         operatorController.running(),
@@ -292,7 +292,7 @@ class OperatorControllerTest {
         store -> false,
         store -> false,
         12 * SECOND);
-    assertThat(last().note()).contains("no longer exists");
+    assertThat(last().detail()).contains("no longer exists");
   }
 
   /**
@@ -310,7 +310,7 @@ class OperatorControllerTest {
     admit(transfer, start, 0);
     assertThat(tick(store -> store.value() == 3, SECOND)).hasSize(1);
     assertThat(tick(store -> store.value() == 2, 2 * SECOND)).isEmpty();
-    assertThat(last().note()).contains("store 2").contains("not up");
+    assertThat(last().detail()).contains("store 2").contains("not up");
     assertThat(operatorController.busy(2 * SECOND).resting())
         .as("its repair need not wait")
         .isEmpty();
@@ -335,7 +335,7 @@ class OperatorControllerTest {
         store -> store.value() == 4,
         store -> true,
         4 * SECOND);
-    assertThat(last().note()).contains("store 4 is down");
+    assertThat(last().detail()).contains("store 4 is down");
   }
 
   /** Returns the operators that are still running while these stores are silent. */

@@ -251,7 +251,7 @@ final class SimPlacementCluster {
 
   ClusterView view() {
     return ClusterView.of(stores.values(), List.copyOf(regions.values()), busy, nowNanos, round++)
-        .withDamaged(corruptReplicas);
+        .withCorruptReplicas(corruptReplicas);
   }
 
   /** Executes all steps of an operator, unless an earlier operator has changed its regions. */

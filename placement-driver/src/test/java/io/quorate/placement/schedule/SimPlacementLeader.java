@@ -66,14 +66,14 @@ final class SimPlacementLeader {
   /** Returns the commands of the response. */
   List<PlacementCommand> onHeartbeat(HeartbeatRequest heartbeat) {
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, heartbeat);
+    registry.onHeartbeat(sink, heartbeat);
     registry.hangUp(sink);
     return sink.last().getOrdersList();
   }
 
   /** Records changed regions, advances the operators, and returns those that it has started. */
   List<Operator> round(LongSupplier ids) {
-    ClusterInfo cluster = registry.heard().orElseThrow();
+    ClusterInfo cluster = registry.reported().orElseThrow();
     List<RegionDescriptor> changed = registry.unrecorded(Integer.MAX_VALUE);
     if (!changed.isEmpty()) {
       record(new UpdateRegions(changed));

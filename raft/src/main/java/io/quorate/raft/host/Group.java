@@ -102,7 +102,7 @@ final class Group implements GroupMachine.Events {
         host.ranges(),
         kind,
         host.liveness()::isRefusing);
-    this.leadership = new LeadershipView(self, meta::promisedTerm);
+    this.leadership = new LeadershipView(self, meta::highestStoredTerm);
     this.machine = new GroupMachine<>(id, user, kind, host.config(), this, host.metrics());
     this.reads = new GroupReads(this, host);
     this.readIndexService = new ReadIndexService(
@@ -135,7 +135,7 @@ final class Group implements GroupMachine.Events {
 
   /** Starts the node. Throws an exception with the reason if this fails. */
   void start() {
-    storage.onDamage(this::onCorrupt);
+    storage.setCorruptionListener(this::onCorrupt);
     storage.onAppended(unsynced::onSynced);
     storage.onFailedRead(followers::releaseLocks);
     GroupStages stages = new GroupStages(host.loops(), storage, machine);
@@ -385,7 +385,7 @@ final class Group implements GroupMachine.Events {
   }
 
   long highestVoteTerm() {
-    return meta.promisedTerm();
+    return meta.highestStoredTerm();
   }
 
   // Events of the apply stage.

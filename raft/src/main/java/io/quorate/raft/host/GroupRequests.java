@@ -24,7 +24,7 @@ import io.quorate.raft.mailbox.Mailbox;
 import io.quorate.raft.mailbox.MailboxThreads;
 import io.quorate.raft.sleep.Sleep;
 import io.quorate.raft.storage.SharedMetaStorage;
-import io.quorate.raft.transport.Inbound.Answers;
+import io.quorate.raft.transport.Inbound.Responder;
 import io.quorate.raft.transport.MessageTypes;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +45,8 @@ final class GroupRequests {
 
   private static final String INSTALLING = "the replica is receiving a snapshot";
 
-  private record Append(long callId, AppendEntriesRequest request, int bytes, Answers responder) {}
+  private record Append(
+      long callId, AppendEntriesRequest request, int bytes, Responder responder) {}
 
   private final Group group;
   private final NodeImpl node;
@@ -73,7 +74,7 @@ final class GroupRequests {
   }
 
   /** Handles a request of jraft. Never blocks. */
-  void accept(long fromStore, RaftMessage message, Answers responder) {
+  void accept(long fromStore, RaftMessage message, Responder responder) {
     long callId = message.getCallId();
 
     guarded(callId, responder, () -> {
@@ -150,7 +151,7 @@ final class GroupRequests {
         return;
       }
       if (response != null) {
-        append.responder().answer(callId, response);
+        append.responder().respond(callId, response);
         return;
       }
       appended = true;
@@ -165,7 +166,7 @@ final class GroupRequests {
     }
   }
 
-  private void install(long callId, InstallSnapshotRequest request, Answers responder) {
+  private void install(long callId, InstallSnapshotRequest request, Responder responder) {
     if (!group.history().admits(request)) {
       responder.refuse(callId, host.participation().reason());
       return;
@@ -188,7 +189,7 @@ final class GroupRequests {
     }
   }
 
-  private void elect(long callId, Message request, Answers responder) {
+  private void elect(long callId, Message request, Responder responder) {
     Message response;
     if (request instanceof RequestVoteRequest vote) {
       Optional<String> refusal = group.votes().screen(vote);
@@ -207,7 +208,7 @@ final class GroupRequests {
           "no handler for request type " + request.getClass().getName());
     }
     if (response != null) {
-      responder.answer(callId, response);
+      responder.respond(callId, response);
     }
   }
 
@@ -296,7 +297,7 @@ final class GroupRequests {
         replica, id -> group.peers().toPeer(new ReplicaId(store, id)).toString());
   }
 
-  private void guarded(long callId, Answers responder, Runnable work) {
+  private void guarded(long callId, Responder responder, Runnable work) {
     try {
       work.run();
     } catch (RuntimeException e) {
@@ -322,23 +323,23 @@ final class GroupRequests {
     return failure instanceof NullPointerException && "curCopier".equals(failure.getMessage());
   }
 
-  private void refuse(long callId, Answers responder, Throwable failure) {
+  private void refuse(long callId, Responder responder, Throwable failure) {
     report(failure);
     Object cause = isRepeatedInstallation(failure) ? "snapshot is being loaded" : failure;
     responder.refuse(callId, "group=" + group.id() + ": " + cause);
   }
 
   /** Receives a response that jraft sends later. */
-  private record Reply(long callId, Answers responder, Runnable beforeResponse)
+  private record Reply(long callId, Responder responder, Runnable beforeResponse)
       implements RpcContext {
-    Reply(long callId, Answers responder) {
+    Reply(long callId, Responder responder) {
       this(callId, responder, () -> {});
     }
 
     @Override
     public void sendResponse(Object response) {
       beforeResponse.run();
-      responder.answer(callId, (Message) response);
+      responder.respond(callId, (Message) response);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class GroupTimeouts implements GroupTimers.Policy {
 
   /** Called at the start, and when the replica leads or follows a leader. */
   void reset() {
-    lastLeaderTerm = meta.promisedTerm();
+    lastLeaderTerm = meta.highestStoredTerm();
   }
 
   /** Returns the times of a campaign at the measured distances. */
@@ -57,7 +57,7 @@ final class GroupTimeouts implements GroupTimers.Policy {
 
   @Override
   public long backoff() {
-    return CampaignOrder.backoff(meta.promisedTerm() - lastLeaderTerm);
+    return CampaignOrder.backoff(meta.highestStoredTerm() - lastLeaderTerm);
   }
 
   @Override

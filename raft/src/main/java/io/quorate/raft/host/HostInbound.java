@@ -19,6 +19,7 @@ import io.quorate.raft.host.snapshot.StateSnapshotTransfer;
 import io.quorate.raft.mailbox.MailboxThreads;
 import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.transport.Inbound;
+import io.quorate.raft.transport.Inbound.Responder;
 import io.quorate.raft.transport.MessageTypes;
 import io.quorate.raft.transport.SnapshotOutput;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public void request(long fromStore, RaftMessage message, Answers responder) {
+  public void request(long fromStore, RaftMessage message, Responder responder) {
     if (MessageTypes.isPiece(message.getType())) {
       compute.execute(() -> piece(message, responder));
       return;
@@ -149,18 +150,19 @@ final class HostInbound implements Inbound {
     votes.expire(System.nanoTime(), this::reportMissingVoter);
   }
 
-  private void piece(RaftMessage message, Answers responder) {
+  private void piece(RaftMessage message, Responder responder) {
     try {
       GetFileRequest request =
           (GetFileRequest) MessageTypes.parse(message.getType(), message.getPayload());
-      responder.answer(message.getCallId(), states.piece(request));
+      responder.respond(message.getCallId(), states.piece(request));
     } catch (InvalidProtocolBufferException e) {
       responder.refuse(message.getCallId(), "request cannot be decoded: " + e.getMessage());
     }
   }
 
   @Override
-  public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
+  public void onHeartbeats(
+      long fromStore, List<RaftHeartbeat> raftHeartbeats, Responder responder) {
     long epoch = liveness.epoch(fromStore, GroupSleep.now());
     for (int from = 0; from < raftHeartbeats.size(); from += PORTION) {
       List<RaftHeartbeat> portion =
@@ -170,7 +172,7 @@ final class HostInbound implements Inbound {
   }
 
   private void respond(
-      long fromStore, long epoch, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
+      long fromStore, long epoch, List<RaftHeartbeat> raftHeartbeats, Responder responder) {
     List<RaftHeartbeatResponse> all = new ArrayList<>(raftHeartbeats.size());
     for (RaftHeartbeat raftHeartbeat : raftHeartbeats) {
       Group group = groups.get(raftHeartbeat.getGroupId());
@@ -180,12 +182,13 @@ final class HostInbound implements Inbound {
         // The heartbeats of the other groups must not wait with it: their leaders would step down.
         group
             .requests()
-            .runBlocking(() -> responder.pulses(List.of(respond(fromStore, epoch, raftHeartbeat))));
+            .runBlocking(
+                () -> responder.onHeartbeats(List.of(respond(fromStore, epoch, raftHeartbeat))));
       } else {
         all.add(respond(fromStore, epoch, raftHeartbeat));
       }
     }
-    responder.pulses(all);
+    responder.onHeartbeats(all);
   }
 
   private RaftHeartbeatResponse respond(long fromStore, long epoch, RaftHeartbeat raftHeartbeat) {

@@ -110,7 +110,7 @@ public final class SharedLogStorage implements LogStorage {
    * Sets the listener that receives a one-line message about a corrupt record. The read that finds
    * the record also throws. Must be called before init.
    */
-  public void onDamage(Consumer<String> listener) {
+  public void setCorruptionListener(Consumer<String> listener) {
     onCorruption = listener;
   }
 

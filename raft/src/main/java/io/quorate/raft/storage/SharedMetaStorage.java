@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Term and vote of one group in family {@code raft}. The group's node calls it under its lock;
- * {@link #promisedTerm} and {@link #isSettledIn} are thread-safe. Changes are durable when the
+ * {@link #highestStoredTerm} and {@link #isSettledIn} are thread-safe. Changes are durable when the
  * method returns. A disk error throws {@link IllegalStateException}, so that this replica never
  * sends a vote that it could forget.
  *
@@ -32,7 +32,9 @@ public final class SharedMetaStorage implements RaftMetaStorage {
     this(database, group, peers, () -> {});
   }
 
-  /** @param onTermRaised called after {@link #promisedTerm} has increased, before it is saved */
+  /**
+   * @param onTermRaised called after {@link #highestStoredTerm} has increased, before it is saved
+   */
   public SharedMetaStorage(
       RaftDatabase database, GroupId group, PeerIds peers, Runnable onTermRaised) {
     this.onTermRaised = onTermRaised;
@@ -69,7 +71,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
    * term is durable, and therefore before any other replica learns of it. So if this method returns
    * T, votes for later terms are sent only afterwards.
    */
-  public long promisedTerm() {
+  public long highestStoredTerm() {
     return highestVoteTerm.get();
   }
 

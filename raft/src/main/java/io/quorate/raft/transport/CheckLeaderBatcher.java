@@ -80,16 +80,6 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
     return roundTrip.nanos();
   }
 
-  /** Returns how long the pending message has waited for its response; 0 if none is pending. */
-  long pendingNanos() {
-    lock.lock();
-    try {
-      return sentNanos == 0 ? 0 : System.nanoTime() - sentNanos;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /**
    * Lets the next frame measure the round-trip time, if it is time for that. Returns whether it is.
    */

@@ -21,10 +21,10 @@ import java.util.List;
 @Internal
 public interface Inbound {
   /** Handles a request for one group. It is answered once, on any thread. */
-  void request(long fromStore, RaftMessage request, Answers responder);
+  void request(long fromStore, RaftMessage request, Responder responder);
 
   /** Handles the heartbeats of one or more groups. */
-  void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
+  void onHeartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Responder responder);
 
   /**
    * Returns whether this store cannot confirm the leader of that term: the replica knows a later
@@ -66,11 +66,11 @@ public interface Inbound {
    * Sends responses on the stream of the request. They are dropped silently if that stream has
    * ended.
    */
-  interface Answers {
-    void answer(long callId, Message response);
+  interface Responder {
+    void respond(long callId, Message response);
 
     void refuse(long callId, String reason);
 
-    void pulses(List<RaftHeartbeatResponse> responses);
+    void onHeartbeats(List<RaftHeartbeatResponse> responses);
   }
 }

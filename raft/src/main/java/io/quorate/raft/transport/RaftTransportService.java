@@ -98,7 +98,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
 
   /** An incoming stream from another store. */
   private final class Incoming
-      implements StreamObserver<RaftFrame>, OutboundBuffer.Stream, Inbound.Answers {
+      implements StreamObserver<RaftFrame>, OutboundBuffer.Stream, Inbound.Responder {
     private final ServerCallStreamObserver<RaftFrame> responses;
     private final OutboundBuffer outboundBuffer = new OutboundBuffer(
         config, MemoryPool.unlimited("Raft responses"), executor, frame -> false);
@@ -137,7 +137,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         });
       }
       if (frame.getHeartbeatsCount() > 0) {
-        inbound.pulses(from, frame.getHeartbeatsList(), this);
+        inbound.onHeartbeats(from, frame.getHeartbeatsList(), this);
       }
       if (frame.hasCheckLeader()) {
         confirm(frame.getCheckLeader());
@@ -235,7 +235,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     }
 
     @Override
-    public void answer(long callId, Message response) {
+    public void respond(long callId, Message response) {
       send(RaftMessage.newBuilder()
           .setCallId(callId)
           .setAnswer(true)
@@ -254,7 +254,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     }
 
     @Override
-    public void pulses(List<RaftHeartbeatResponse> responses) {
+    public void onHeartbeats(List<RaftHeartbeatResponse> responses) {
       outboundBuffer.offerHeartbeatResponses(responses);
     }
 

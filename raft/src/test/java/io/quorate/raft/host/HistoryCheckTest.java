@@ -168,9 +168,9 @@ class HistoryCheckTest {
         .setToReplica(1)
         .setPayload(request.toByteString())
         .build();
-    host.inbound().request(2, message, new Inbound.Answers() {
+    host.inbound().request(2, message, new Inbound.Responder() {
       @Override
-      public void answer(long callId, Message response) {
+      public void respond(long callId, Message response) {
         result.complete(String.valueOf(
             response instanceof AppendEntriesResponse append ? append.getSuccess() : response));
       }
@@ -181,7 +181,7 @@ class HistoryCheckTest {
       }
 
       @Override
-      public void pulses(List<RaftHeartbeatResponse> responses) {}
+      public void onHeartbeats(List<RaftHeartbeatResponse> responses) {}
     });
     return result.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }

@@ -59,7 +59,7 @@ class GroupSeedsTest {
     SharedMetaStorage meta = new SharedMetaStorage(database, new GroupId(7), LogFixture.PEERS);
     meta.load();
     assertThat(meta.getTerm()).isEqualTo(5);
-    assertThat(meta.promisedTerm()).isEqualTo(5);
+    assertThat(meta.highestStoredTerm()).isEqualTo(5);
     assertThat(meta.getVotedFor().isEmpty()).isTrue();
     assertThat(new SnapshotMetadataStore(database).read(new GroupId(7)))
         .contains(new SnapshotMetadata(10, 5, MEMBERS, Optional.empty()));
@@ -162,7 +162,7 @@ class GroupSeedsTest {
     reopened.load();
     assertThat(reopened.getTerm()).isEqualTo(4);
     assertThat(reopened.getVotedFor()).isEqualTo(candidate);
-    assertThat(reopened.promisedTerm()).isEqualTo(4);
+    assertThat(reopened.highestStoredTerm()).isEqualTo(4);
     assertThatThrownBy(() -> reopened.setTerm(3)).isInstanceOf(IllegalStateException.class);
   }
 

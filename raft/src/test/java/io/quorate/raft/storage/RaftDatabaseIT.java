@@ -194,7 +194,7 @@ class RaftDatabaseIT {
       assertThatThrownBy(() -> meta.setTermAndVotedFor(2, PeerId.emptyPeer()))
           .isInstanceOf(DiskFailedException.class);
       assertThat(meta.getTerm()).isZero();
-      assertThat(meta.promisedTerm())
+      assertThat(meta.highestStoredTerm())
           .as("a promise that may have reached the disk counts")
           .isEqualTo(2);
       try (WriteBatch batch = new WriteBatch()) {

@@ -126,7 +126,7 @@ class SharedLogStorageTest {
     SharedLogStorage log = LogFixture.log(database, 7);
     log.appendEntries(entries(1, 300, 1));
     List<String> corruption = new ArrayList<>();
-    log.onDamage(corruption::add);
+    log.setCorruptionListener(corruption::add);
     assertThat(log.truncatePrefix(200)).isTrue();
     assertThat(log.getFirstLogIndex()).isEqualTo(200);
     assertThat(Objects.requireNonNull(log.getEntry(150)).getId().getIndex()).isEqualTo(150);
@@ -199,7 +199,7 @@ class SharedLogStorageTest {
     value[value.length - 1] ^= 1;
     database.db().put(database.logFamily(), key, value);
     List<String> reports = new ArrayList<>();
-    log.onDamage(reports::add);
+    log.setCorruptionListener(reports::add);
     assertThatThrownBy(() -> log.getEntry(3))
         .isInstanceOf(LogEntryCorruptedException.class)
         .hasMessageContaining("group=7 log entry 3: record is corrupt");

@@ -15,6 +15,7 @@ import io.quorate.proto.GroupTerm;
 import io.quorate.proto.RaftHeartbeat;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.TruncationBound;
+import io.quorate.raft.transport.Inbound.Responder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -198,13 +199,13 @@ class RaftTransportIT {
     private volatile boolean silent;
 
     @Override
-    public void request(long fromStore, RaftMessage request, Answers to) {
+    public void request(long fromStore, RaftMessage request, Responder to) {
       try {
         TimeoutNowRequest parsed =
             (TimeoutNowRequest) MessageTypes.parse(request.getType(), request.getPayload());
         terms.add(parsed.getTerm());
         if (!silent) {
-          to.answer(
+          to.respond(
               request.getCallId(),
               TimeoutNowResponse.newBuilder()
                   .setTerm(parsed.getTerm())
@@ -217,7 +218,7 @@ class RaftTransportIT {
     }
 
     @Override
-    public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers to) {}
+    public void onHeartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Responder to) {}
 
     @Override
     public boolean refuses(GroupTerm request) {

@@ -4,8 +4,8 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.mvcc.BulkDeletion;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.KeyVersion;
-import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.RangeQuery;
@@ -29,7 +29,7 @@ public final class CommandExecution {
   public static final int MAX_DELETED = 1_000_000;
 
   /** Maximum total size of the results of one command. Part of rule version 1. */
-  public static final long MAX_ANSWER_BYTES = 64L << 20;
+  public static final long MAX_RESPONSE_BYTES = 64L << 20;
 
   private final RegionView before;
   private final ApplyPosition applyPosition;
@@ -211,7 +211,7 @@ public final class CommandExecution {
     if (range.isEmpty()) {
       return found;
     }
-    try (KeyWalk scan = state.walk(range, VersionSource.NEWEST, values)) {
+    try (KeyCursor scan = state.keyCursor(range, VersionSource.NEWEST, values)) {
       while (refusal == null && scan.next()) {
         if (scan.isLive()) {
           KeyVersion kv = new KeyVersion(scan.key(), scan.version());
@@ -235,12 +235,12 @@ public final class CommandExecution {
 
   RangeResult read(RangeQuery query) {
     long revision = query.revision() == 0 ? VersionSource.NEWEST : query.revision();
-    long allowed = MAX_ANSWER_BYTES - responseBytes;
+    long allowed = MAX_RESPONSE_BYTES - responseBytes;
     // Replicas of earlier builds sort, and refuse the command if their candidates are too large.
     if (before.ruleVersion() < LogCommands.REVERSE_READ_RULES
         && Read.endsEarlyInReverse(query)
         && RangeSize.peakOfSort(state, query, revision, allowed) > allowed) {
-      count(MAX_ANSWER_BYTES + 1);
+      count(MAX_RESPONSE_BYTES + 1);
       return RangeResult.EMPTY;
     }
     long retainable = Math.max(0, Math.min(allowed, before.resultBudget() - resultBytes));
@@ -249,7 +249,7 @@ public final class CommandExecution {
     if (result.isEmpty()) {
       RangeSize size = RangeSize.measure(
           state, query, revision, Math.min(allowed, before.resultLimit() - resultBytes));
-      count(size.peak() > allowed ? MAX_ANSWER_BYTES + 1 : size.weight());
+      count(size.peak() > allowed ? MAX_RESPONSE_BYTES + 1 : size.weight());
       addResultBytes(size.peak() + size.keys() * KeyVersion.OBJECT_BYTES);
       return RangeResult.EMPTY;
     }
@@ -263,8 +263,8 @@ public final class CommandExecution {
 
   private void count(long bytes) {
     responseBytes += bytes;
-    if (responseBytes > MAX_ANSWER_BYTES) {
-      refusal = Refusal.tooLarge("quorate: the response would exceed " + MAX_ANSWER_BYTES
+    if (responseBytes > MAX_RESPONSE_BYTES) {
+      refusal = Refusal.tooLarge("quorate: the response would exceed " + MAX_RESPONSE_BYTES
           + " bytes; use a limit or a smaller range");
     }
   }

@@ -2,7 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 
@@ -42,7 +42,7 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
     }
     boolean any = false;
     if (!range.isEmpty()) {
-      try (KeyWalk scan = state.walk(range, VersionSource.NEWEST, target == Target.VALUE)) {
+      try (KeyCursor scan = state.keyCursor(range, VersionSource.NEWEST, target == Target.VALUE)) {
         while (scan.next()) {
           if (scan.isLive()) {
             any = true;

@@ -5,7 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.lease.NoLeases;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 
 /**
@@ -76,12 +76,12 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long asOf, boolean values) {
-    return now.walk(range, Math.min(asOf, revision - 1), values);
+  public KeyCursor keyCursor(KeyRange range, long asOf, boolean values) {
+    return now.keyCursor(range, Math.min(asOf, revision - 1), values);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long asOf, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long asOf, boolean values) {
     return now.scanReverse(range, Math.min(asOf, revision - 1), values);
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import java.util.Set;
@@ -51,20 +51,20 @@ final class KeptValues implements VersionSource {
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return withValues(during.walk(range, revision, values), values);
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
+    return withValues(during.keyCursor(range, revision, values), values);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
     return withValues(during.scanReverse(range, revision, values), values);
   }
 
-  private KeyWalk withValues(KeyWalk scan, boolean values) {
+  private KeyCursor withValues(KeyCursor scan, boolean values) {
     if (!values || omitted.isEmpty()) {
       return scan;
     }
-    return new KeyWalk() {
+    return new KeyCursor() {
       @Override
       public boolean next() {
         return scan.next();

@@ -2,7 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.transaction.Lock;
@@ -75,7 +75,7 @@ public final class LockConflicts {
    * Returns a refusal if locks block the deletion of the keys of a revoked lease: locks on these
    * keys, and locks that would put another key under the lease.
    */
-  public static Optional<Refusal> ofStrip(
+  public static Optional<Refusal> ofLeaseDeletion(
       LockView locks, KeyRange region, long lease, List<Bytes> keys) {
     List<Lock> conflict = new ArrayList<>(0);
     for (WriteLock lock : locks.writes(region, Integer.MAX_VALUE)) {
@@ -166,7 +166,7 @@ public final class LockConflicts {
         }
         continue;
       }
-      try (KeyWalk scan = view.walk(range, VersionSource.NEWEST, false)) {
+      try (KeyCursor scan = view.keyCursor(range, VersionSource.NEWEST, false)) {
         while (scan.next()) {
           long written = scan.version().modRevision();
           if (written > start) {

@@ -2,7 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import java.util.List;
 import java.util.Optional;
 
@@ -100,7 +100,7 @@ public record LoggedCommand(
   }
 
   private static boolean wasEmptied(KeyRange range, RegionView view, long at) {
-    try (KeyWalk scan = view.walk(range, at, /* values= */ false)) {
+    try (KeyCursor scan = view.keyCursor(range, at, /* values= */ false)) {
       while (scan.next()) {
         if (scan.isLive() && scan.version().modRevision() < at) {
           return false;
@@ -136,7 +136,7 @@ public record LoggedCommand(
 
   /** Returns whether the command takes a new revision. */
   public static boolean needsRevision(Command command) {
-    return !(command instanceof TransactionCommand transaction) || transaction.isStamped();
+    return !(command instanceof TransactionCommand transaction) || transaction.needsRevision();
   }
 
   /** Returns whether the command checks locks itself. */

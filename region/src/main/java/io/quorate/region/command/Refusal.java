@@ -87,7 +87,7 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
   }
 
   /** Another request comes first at the key. */
-  public static Refusal turn(Bytes key) {
+  public static Refusal behindOlderWaiter(Bytes key) {
     return of(
         RefusalCode.WRITE_CONFLICT,
         "quorate: an older transaction waits for the lock on key " + key,

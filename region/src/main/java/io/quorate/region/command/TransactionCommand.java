@@ -20,7 +20,7 @@ public non-sealed interface TransactionCommand extends Command, OperationPropert
    * transaction's commit revision or not at all. Their locks, not the order of revisions, hold back
    * reads.
    */
-  default boolean isStamped() {
+  default boolean needsRevision() {
     return false;
   }
 

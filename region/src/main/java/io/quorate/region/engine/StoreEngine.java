@@ -17,7 +17,7 @@ import io.quorate.raft.storage.MemtableFlush;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
-import io.quorate.region.history.CleaningLimits;
+import io.quorate.region.history.GcLimits;
 import io.quorate.region.history.GcLoop;
 import io.quorate.region.history.GcReplica;
 import io.quorate.region.merge.MergeListener;
@@ -161,7 +161,7 @@ public final class StoreEngine implements AutoCloseable {
         new ActiveRegions());
     this.ticksToResolve = Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     this.compactions = new CompactionHost(store, database, parts.space(), background);
-    this.history = gcLoop(config.cleaning());
+    this.history = gcLoop(config.gcLimits());
   }
 
   private SplitPreparationLoop splitPreparationLoop() {
@@ -172,7 +172,7 @@ public final class StoreEngine implements AutoCloseable {
         () -> featureLevel() >= Protocol.SPLIT_PREPARATION);
   }
 
-  private GcLoop gcLoop(CleaningLimits limits) {
+  private GcLoop gcLoop(GcLimits limits) {
     return new GcLoop(
         limits, this::gcReplicas, compactions, background, Optional.of(store.counting()));
   }
@@ -226,7 +226,7 @@ public final class StoreEngine implements AutoCloseable {
   private static boolean isCorrupt(SharedStore store, RegionId region) {
     return store
         .replica(region)
-        .filter(record -> record.state() == ReplicaRecord.State.DAMAGED)
+        .filter(record -> record.state() == ReplicaRecord.State.CORRUPT)
         .isPresent();
   }
 
@@ -511,16 +511,16 @@ public final class StoreEngine implements AutoCloseable {
   /** Returns the permanently stopped replicas on this store, with the reasons. */
   public Map<RegionId, String> failures() {
     Map<RegionId, String> failures = new TreeMap<>();
-    life.damaged().forEach((region, corruption) -> failures.put(region, corruption.why()));
+    life.corruptReplicas().forEach((region, corruption) -> failures.put(region, corruption.why()));
     hosts.forEach(
         (region, host) -> host.failure().ifPresent(reason -> failures.put(region, reason)));
     return failures;
   }
 
   /** Returns the ids of corrupt replicas on this store by region. They wait to be replaced. */
-  public Map<RegionId, Long> damaged() {
+  public Map<RegionId, Long> corruptReplicas() {
     Map<RegionId, Long> corruptReplicas = new TreeMap<>();
-    life.damaged()
+    life.corruptReplicas()
         .forEach((region, corruption) -> corruptReplicas.put(region, corruption.replica()));
     return corruptReplicas;
   }

@@ -1,7 +1,7 @@
 package io.quorate.region.engine;
 
 import io.quorate.model.RequestLimits;
-import io.quorate.region.history.CleaningLimits;
+import io.quorate.region.history.GcLimits;
 import io.quorate.region.lease.LeaseConfig;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.merge.MergeLimits;
@@ -20,7 +20,7 @@ import java.time.Duration;
  * @param store shared storage
  * @param tick interval at which deadlines are checked
  * @param moves limits for moving replicas
- * @param cleaning limits for garbage collection
+ * @param gcLimits limits for garbage collection
  * @param merges limits for merges
  * @param leases limits for leases
  * @param watch limits for watches
@@ -35,7 +35,7 @@ public record StoreEngineConfig(
     SharedStoreConfig store,
     Duration tick,
     MoveLimits moves,
-    CleaningLimits cleaning,
+    GcLimits gcLimits,
     MergeLimits merges,
     LeaseConfig leases,
     WatchLimits watch,
@@ -50,7 +50,7 @@ public record StoreEngineConfig(
         SharedStoreConfig.defaults(),
         Duration.ofMillis(50),
         MoveLimits.defaults(),
-        CleaningLimits.defaults(),
+        GcLimits.defaults(),
         MergeLimits.defaults(),
         LeaseConfig.defaults(),
         WatchLimits.defaults(),
@@ -69,7 +69,7 @@ public record StoreEngineConfig(
         store,
         tick,
         moves,
-        cleaning,
+        gcLimits,
         merges,
         leases,
         watch,

@@ -30,7 +30,7 @@ record StoreMerges(
   }
 
   @Override
-  public void say(StoreId store, byte[] bytes) {
+  public void sendMessage(StoreId store, byte[] bytes) {
     raft.sendStoreMessage(store.value(), bytes);
   }
 

@@ -73,7 +73,8 @@ public final class GcLoop implements AutoCloseable {
    */
   private record Seen(long gcSafePoint, long epochVersion, long dataMark) {
     static Seen of(GcReplica region) {
-      return new Seen(region.floor(), region.descriptor().epoch().version(), region.dataMark());
+      return new Seen(
+          region.gcSafePoint(), region.descriptor().epoch().version(), region.dataMark());
     }
   }
 
@@ -84,7 +85,7 @@ public final class GcLoop implements AutoCloseable {
     }
   }
 
-  private final CleaningLimits limits;
+  private final GcLimits limits;
   private final Supplier<Collection<? extends GcReplica>> regions;
   private final Compactor compactor;
   private final BackgroundBudget budget;
@@ -92,7 +93,7 @@ public final class GcLoop implements AutoCloseable {
   private final TokenBucket proposals;
   private final TaskScheduler thread;
   private final AtomicLong target = new AtomicLong();
-  private volatile CleaningProgress progress = CleaningProgress.NONE;
+  private volatile GcProgress progress = GcProgress.NONE;
   private volatile boolean closing;
   private volatile Map<Integer, Long> namespaceTargets = Map.of();
   private volatile Map<Integer, Long> namespacesSettled = Map.of();
@@ -113,9 +114,7 @@ public final class GcLoop implements AutoCloseable {
   private double records;
 
   public GcLoop(
-      CleaningLimits limits,
-      Supplier<Collection<? extends GcReplica>> regions,
-      Compactor compactor) {
+      GcLimits limits, Supplier<Collection<? extends GcReplica>> regions, Compactor compactor) {
     this(limits, regions, compactor, new BackgroundBudget(), Optional.empty());
   }
 
@@ -125,7 +124,7 @@ public final class GcLoop implements AutoCloseable {
    * @param budget shared with the other background work of the store
    */
   public GcLoop(
-      CleaningLimits limits,
+      GcLimits limits,
       Supplier<Collection<? extends GcReplica>> regions,
       Compactor compactor,
       BackgroundBudget budget,
@@ -176,7 +175,7 @@ public final class GcLoop implements AutoCloseable {
     return NamespaceKeys.isUnused(range) ? NamespaceKeys.DEFAULT : NamespaceKeys.of(range);
   }
 
-  public CleaningProgress progress() {
+  public GcProgress progress() {
     return progress;
   }
 
@@ -282,7 +281,7 @@ public final class GcLoop implements AutoCloseable {
           && region.leading()
           && proposed.add(region.descriptor().id())) {
         proposals.take(1, now);
-        region.advanceFloor(to);
+        region.advanceGcSafePoint(to);
       }
     }
     proposed.clear();
@@ -378,8 +377,8 @@ public final class GcLoop implements AutoCloseable {
       if (region.isBehind(targets.getOrDefault(namespace, 0L))) {
         reached.remove(namespace);
         behind++;
-        if (smallestRegion == 0 || region.floor() < smallest) {
-          smallest = region.floor();
+        if (smallestRegion == 0 || region.gcSafePoint() < smallest) {
+          smallest = region.gcSafePoint();
           smallestRegion = region.descriptor().id().value();
         }
       }
@@ -395,7 +394,7 @@ public final class GcLoop implements AutoCloseable {
         (id, before) -> reached.putIfAbsent(id, Math.min(before, targets.getOrDefault(id, 0L))));
     reached.keySet().retainAll(namespaceTargets.keySet());
     namespacesSettled = reached;
-    progress = new CleaningProgress(settled, behind, uncleaned, smallest, smallestRegion, removed);
+    progress = new GcProgress(settled, behind, uncleaned, smallest, smallestRegion, removed);
   }
 
   /** Stops after the current step. The database is not used any more when the method returns. */

@@ -12,9 +12,9 @@ public interface GcReplica {
 
   boolean leading();
 
-  long floor();
+  long gcSafePoint();
 
-  long lastStamp();
+  long lastRevision();
 
   /**
    * Returns a value that changes whenever data was added or removed by something other than a
@@ -29,7 +29,7 @@ public interface GcReplica {
    * Proposes a GC safe point. Ignored while another proposal is in progress. The result is visible
    * only in the safe point.
    */
-  void advanceFloor(long to);
+  void advanceGcSafePoint(long to);
 
   /**
    * Starts a pass up to the GC safe point if there is something to remove. May briefly block on
@@ -67,6 +67,6 @@ public interface GcReplica {
 
   /** Returns whether a log entry could raise the region's GC safe point towards the target. */
   default boolean isBehind(long target) {
-    return AdvanceGcSafePoint.reach(target, lastStamp()) > floor();
+    return AdvanceGcSafePoint.reach(target, lastRevision()) > gcSafePoint();
   }
 }

@@ -17,7 +17,7 @@ public sealed interface LeaseChange {
    *
    * @param now new record; null if the lease was removed
    */
-  record Home(long lease, @Nullable LeaseRecord now) implements LeaseChange {}
+  record Owned(long lease, @Nullable LeaseRecord now) implements LeaseChange {}
 
   /** Change of a registration in a region with keys of the lease. */
   record Registered(long lease, Registration now) implements LeaseChange {}

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  *     election
  * @param checkpointEvery interval after which the remaining time of a lease without keep-alives is
  *     recorded in the log; leases with a shorter TTL have no checkpoints
- * @param maxNotes maximum number of checkpoints in one log entry
+ * @param maxCheckpointEntries maximum number of checkpoints in one log entry
  * @param expiriesPerSecond maximum number of leases that one store lets expire per second; the
  *     others wait
  * @param grace additional time for every lease when its owner region gets a new leader
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public record LeaseConfig(
     long minTtlSeconds,
     Duration checkpointEvery,
-    int maxNotes,
+    int maxCheckpointEntries,
     int expiriesPerSecond,
     Duration grace,
     int maxIds,
@@ -63,7 +63,7 @@ public record LeaseConfig(
   private final class Builder {
     private long minTtlSeconds = LeaseConfig.this.minTtlSeconds;
     private Duration checkpointEvery = LeaseConfig.this.checkpointEvery;
-    private int maxNotes = LeaseConfig.this.maxNotes;
+    private int maxCheckpointEntries = LeaseConfig.this.maxCheckpointEntries;
     private int expiriesPerSecond = LeaseConfig.this.expiriesPerSecond;
     private Duration grace = LeaseConfig.this.grace;
     private int maxIds = LeaseConfig.this.maxIds;
@@ -75,7 +75,7 @@ public record LeaseConfig(
       return new LeaseConfig(
           minTtlSeconds,
           checkpointEvery,
-          maxNotes,
+          maxCheckpointEntries,
           expiriesPerSecond,
           grace,
           maxIds,

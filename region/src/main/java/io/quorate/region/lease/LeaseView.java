@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public interface LeaseView {
   /** Returns the record of the lease; null if it does not exist or another region owns it. */
   @Nullable
-  LeaseRecord home(long lease);
+  LeaseRecord owned(long lease);
 
   /** Returns this region's registration of the lease; null if there is none. */
   @Nullable

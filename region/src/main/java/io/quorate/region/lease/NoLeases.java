@@ -10,7 +10,7 @@ public class NoLeases implements LeaseView {
   public static final LeaseView NONE = new NoLeases();
 
   @Override
-  public @Nullable LeaseRecord home(long lease) {
+  public @Nullable LeaseRecord owned(long lease) {
     return null;
   }
 

@@ -18,7 +18,7 @@ public final class PendingLeases implements LeaseView {
   private final LeaseView stored;
 
   private final List<LeaseChange> changes = new ArrayList<>();
-  private final Map<Long, LeaseChange.Home> ownedLeases = new HashMap<>();
+  private final Map<Long, LeaseChange.Owned> ownedLeases = new HashMap<>();
   private final Map<Long, Registration> registrations = new HashMap<>();
   private final Map<Long, TreeMap<Bytes, Boolean>> keys = new HashMap<>();
   private final Map<Bytes, LeaseChange.Expiry> expiries = new HashMap<>();
@@ -37,8 +37,8 @@ public final class PendingLeases implements LeaseView {
 
   public void add(LeaseChange change) {
     changes.add(change);
-    if (change instanceof LeaseChange.Home ownerChange) {
-      ownedGrowth += (ownerChange.now() == null ? 0 : 1) - (home(change.lease()) == null ? 0 : 1);
+    if (change instanceof LeaseChange.Owned ownerChange) {
+      ownedGrowth += (ownerChange.now() == null ? 0 : 1) - (owned(change.lease()) == null ? 0 : 1);
       ownedLeases.put(change.lease(), ownerChange);
     } else if (change instanceof LeaseChange.Registered registered) {
       registrations.put(change.lease(), registered.now());
@@ -62,9 +62,9 @@ public final class PendingLeases implements LeaseView {
   }
 
   @Override
-  public @Nullable LeaseRecord home(long lease) {
-    LeaseChange.Home pending = ownedLeases.get(lease);
-    return pending == null ? stored.home(lease) : pending.now();
+  public @Nullable LeaseRecord owned(long lease) {
+    LeaseChange.Owned pending = ownedLeases.get(lease);
+    return pending == null ? stored.owned(lease) : pending.now();
   }
 
   @Override

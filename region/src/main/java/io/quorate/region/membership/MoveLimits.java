@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param handoverPause maximum time for which writes are delayed during a leadership transfer
  * @param missingReplicaDelay how long a leader must request a missing replica before an empty one
  *     is created; a split may create it meanwhile
- * @param asksRemembered maximum number of regions whose requests for a missing replica are tracked
- *     at a time; others must be requested again
+ * @param requestsRemembered maximum number of regions whose requests for a missing replica are
+ *     tracked at a time; others must be requested again
  * @param installRetries maximum number of retries of a failed snapshot installation per region, in
  *     the life of the process; afterwards the replica stays stopped, and the disk should be checked
  */
@@ -21,20 +21,20 @@ public record MoveLimits(
     Duration replicaDownAfter,
     Duration handoverPause,
     Duration missingReplicaDelay,
-    int asksRemembered,
+    int requestsRemembered,
     int installRetries) {
   public MoveLimits {
     if (promoteLag < 1
         || replicaDownAfter.toMillis() < 1
         || handoverPause.toMillis() < 1
         || missingReplicaDelay.isNegative()
-        || asksRemembered < 1
+        || requestsRemembered < 1
         || installRetries < 0) {
       throw new IllegalArgumentException("move limits must be positive: lag " + promoteLag
           + ", replica down after " + replicaDownAfter + ", leadership transfer pause "
           + handoverPause
           + ", missing replica delay " + missingReplicaDelay + ", remembered requests "
-          + asksRemembered
+          + requestsRemembered
           + ", install retries " + installRetries);
     }
   }
@@ -46,6 +46,11 @@ public record MoveLimits(
 
   public MoveLimits withInstallRetries(int retries) {
     return new MoveLimits(
-        promoteLag, replicaDownAfter, handoverPause, missingReplicaDelay, asksRemembered, retries);
+        promoteLag,
+        replicaDownAfter,
+        handoverPause,
+        missingReplicaDelay,
+        requestsRemembered,
+        retries);
   }
 }

@@ -5,15 +5,15 @@ import java.time.Duration;
 /**
  * Limits for the time in which a merge may block a region.
  *
- * @param patience time after which the left region's leader aborts a merge if not all replicas of
+ * @param timeout time after which the left region's leader aborts a merge if not all replicas of
  *     the right region are frozen
- * @param askEvery interval at which stores without a response are asked again
+ * @param queryEvery interval at which stores without a response are asked again
  */
-public record MergeLimits(Duration patience, Duration askEvery) {
+public record MergeLimits(Duration timeout, Duration queryEvery) {
   public MergeLimits {
-    if (patience.toMillis() < 1 || askEvery.toMillis() < 1) {
+    if (timeout.toMillis() < 1 || queryEvery.toMillis() < 1) {
       throw new IllegalArgumentException(
-          "merge limits must be positive: timeout " + patience + ", request interval " + askEvery);
+          "merge limits must be positive: timeout " + timeout + ", request interval " + queryEvery);
     }
   }
 

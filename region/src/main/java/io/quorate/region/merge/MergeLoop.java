@@ -47,7 +47,7 @@ public final class MergeLoop {
     Optional<? extends MergingRegion> region(RegionId id);
 
     /** Sends a message to another store. It may be lost. */
-    void say(StoreId store, byte[] bytes);
+    void sendMessage(StoreId store, byte[] bytes);
 
     /** Makes everything written so far durable. Blocks on disk I/O. */
     void sync();
@@ -106,7 +106,7 @@ public final class MergeLoop {
     }
     later(() -> {
       try {
-        heard(new StoreId(from), MergeMessage.decode(bytes));
+        onMessage(new StoreId(from), MergeMessage.decode(bytes));
       } catch (CorruptDataException e) {
         LOG.warn("merge message cannot be decoded: from_store={} cause={}", from, e.getMessage());
       }
@@ -203,7 +203,7 @@ public final class MergeLoop {
       merges.put(id, progress);
       requestedAt.remove(id);
     }
-    MergeProgress.Move move = progress.next(clock.getAsLong(), limits.patience().toNanos());
+    MergeProgress.Move move = progress.next(clock.getAsLong(), limits.timeout().toNanos());
     switch (move) {
       case GATHER, FREEZE -> {
         if (isDue(id)) {
@@ -218,7 +218,7 @@ public final class MergeLoop {
   private boolean isDue(RegionId id) {
     Long last = requestedAt.get(id);
     long now = clock.getAsLong();
-    if (last != null && now - last < limits.askEvery().toNanos()) {
+    if (last != null && now - last < limits.queryEvery().toNanos()) {
       return false;
     }
     requestedAt.put(id, now);
@@ -282,13 +282,13 @@ public final class MergeLoop {
 
   private void to(StoreId store, MergeMessage message) {
     if (store.equals(storeContext.self())) {
-      later(() -> heard(store, message));
+      later(() -> onMessage(store, message));
     } else {
-      storeContext.say(store, message.encode());
+      storeContext.sendMessage(store, message.encode());
     }
   }
 
-  private void heard(StoreId from, MergeMessage message) {
+  private void onMessage(StoreId from, MergeMessage message) {
     switch (message.kind()) {
       case ARE_YOU_READY -> {
         if (isBegun(message)
@@ -335,7 +335,7 @@ public final class MergeLoop {
     MergeProgress next = response.apply(progress);
     merges.put(message.left(), next);
     long now = clock.getAsLong();
-    long timeout = limits.patience().toNanos();
+    long timeout = limits.timeout().toNanos();
     if (next.next(now, timeout) != progress.next(now, timeout)) {
       requestedAt.remove(message.left());
     }

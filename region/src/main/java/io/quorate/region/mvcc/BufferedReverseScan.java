@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reverses a scan by reading all of it into memory. Not thread-safe. */
-final class BufferedReverseScan implements KeyWalk {
+final class BufferedReverseScan implements KeyCursor {
   private final List<KeyVersion> keys = new ArrayList<>();
   private int position;
 
-  BufferedReverseScan(KeyWalk ascending) {
+  BufferedReverseScan(KeyCursor ascending) {
     while (ascending.next()) {
       keys.add(new KeyVersion(ascending.key(), ascending.version()));
     }

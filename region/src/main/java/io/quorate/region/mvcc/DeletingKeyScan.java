@@ -5,13 +5,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Shows some live keys of another scan as deleted. Not thread-safe. */
-final class DeletingKeyScan implements KeyWalk {
-  private final KeyWalk base;
+final class DeletingKeyScan implements KeyCursor {
+  private final KeyCursor base;
   private final Function<Bytes, @Nullable Version> tombstones;
   private @Nullable Version tombstone;
 
   /** @param tombstones returns the tombstone of a live key; null if the key stays */
-  DeletingKeyScan(KeyWalk base, Function<Bytes, @Nullable Version> tombstones) {
+  DeletingKeyScan(KeyCursor base, Function<Bytes, @Nullable Version> tombstones) {
     this.base = base;
     this.tombstones = tombstones;
   }

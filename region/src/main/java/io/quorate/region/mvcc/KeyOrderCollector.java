@@ -29,7 +29,7 @@ final class KeyOrderCollector implements RangeCollector {
   }
 
   @Override
-  public boolean add(KeyWalk scan) {
+  public boolean add(KeyCursor scan) {
     count++;
     if (more) {
       return true;

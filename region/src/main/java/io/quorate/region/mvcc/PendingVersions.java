@@ -61,8 +61,8 @@ public final class PendingVersions implements VersionSource {
   }
 
   /** Scans the range of a bulk deletion in the state that it found, without values. */
-  public KeyWalk scanBefore(int deletion) {
-    return walk(
+  public KeyCursor scanBefore(int deletion) {
+    return keyCursor(
         deletions.get(deletion).range(),
         NEWEST,
         /* values= */ false,
@@ -159,17 +159,18 @@ public final class PendingVersions implements VersionSource {
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return walk(range, revision, values, deletions.size(), /* reverse= */ false);
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
+    return keyCursor(range, revision, values, deletions.size(), /* reverse= */ false);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
-    return walk(range, revision, values, deletions.size(), /* reverse= */ true);
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
+    return keyCursor(range, revision, values, deletions.size(), /* reverse= */ true);
   }
 
-  private KeyWalk walk(KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
-    KeyWalk merged = merge(range, revision, values, upTo, reverse);
+  private KeyCursor keyCursor(
+      KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
+    KeyCursor merged = merge(range, revision, values, upTo, reverse);
     if (upTo == 0) {
       return merged;
     }
@@ -178,9 +179,11 @@ public final class PendingVersions implements VersionSource {
         merged, key -> tombstone(key, visible(byKey.get(key), revision, upTo), numbers));
   }
 
-  private KeyWalk merge(KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
-    KeyWalk below =
-        reverse ? base.scanReverse(range, revision, values) : base.walk(range, revision, values);
+  private KeyCursor merge(
+      KeyRange range, long revision, boolean values, int upTo, boolean reverse) {
+    KeyCursor below = reverse
+        ? base.scanReverse(range, revision, values)
+        : base.keyCursor(range, revision, values);
     if (range.isEmpty() || byKey.isEmpty()) {
       return below;
     }
@@ -211,9 +214,9 @@ public final class PendingVersions implements VersionSource {
    * Merges the pending versions with a scan of the base. A pending version hides the base's version
    * of the same key.
    */
-  private static final class Merge implements KeyWalk {
+  private static final class Merge implements KeyCursor {
     private final Iterator<Map.Entry<Bytes, Pending>> pending;
-    private final KeyWalk base;
+    private final KeyCursor base;
     private final long revision;
     private final boolean values;
     private final int upTo;
@@ -226,7 +229,7 @@ public final class PendingVersions implements VersionSource {
 
     Merge(
         NavigableMap<Bytes, Pending> pending,
-        KeyWalk base,
+        KeyCursor base,
         long revision,
         boolean values,
         int upTo,

@@ -10,7 +10,7 @@ interface RangeCollector {
    *
    * @return whether later keys can still change the result
    */
-  boolean add(KeyWalk scan);
+  boolean add(KeyCursor scan);
 
   /** Whether later keys can change the count alone. */
   default boolean onlyCounts() {
@@ -42,7 +42,7 @@ interface RangeCollector {
     private long count;
 
     @Override
-    public boolean add(KeyWalk scan) {
+    public boolean add(KeyCursor scan) {
       count++;
       return true;
     }

@@ -101,10 +101,10 @@ public record RangeQuery(
   }
 
   /** Opens the scan that finds the keys of the result. */
-  KeyWalk scan(VersionSource source, KeyRange part, long asOf) {
+  KeyCursor scan(VersionSource source, KeyRange part, long asOf) {
     return isReverse()
         ? source.scanReverse(part, asOf, needsValues())
-        : source.walk(part, asOf, needsValues());
+        : source.keyCursor(part, asOf, needsValues());
   }
 
   /** Returns the part of the range that {@link #scan} passes after a key. */

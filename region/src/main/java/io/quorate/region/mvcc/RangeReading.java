@@ -17,7 +17,7 @@ public final class RangeReading implements AutoCloseable {
   private final RangeQuery query;
   private final long revision;
   private final RangeCollector collector;
-  private @Nullable KeyWalk scan;
+  private @Nullable KeyCursor scan;
   private @Nullable KeyCounter counter;
   private long deleted;
 
@@ -53,7 +53,7 @@ public final class RangeReading implements AutoCloseable {
    */
   public boolean advance(int keys) {
     int left = keys;
-    for (KeyWalk at = scan; at != null; at = scan) {
+    for (KeyCursor at = scan; at != null; at = scan) {
       if (left == 0) {
         return false;
       }
@@ -74,7 +74,7 @@ public final class RangeReading implements AutoCloseable {
   }
 
   /** Continues behind the deleted keys that are known to follow. Returns false if none remain. */
-  private boolean skipDeleted(KeyWalk at) {
+  private boolean skipDeleted(KeyCursor at) {
     KeyRange empty = source.emptyAround(at.key(), revision).orElse(null);
     if (empty == null) {
       return true;
@@ -92,7 +92,7 @@ public final class RangeReading implements AutoCloseable {
   }
 
   /** Adds the key; if those behind it only count, they need no walk. */
-  private boolean add(KeyWalk at) {
+  private boolean add(KeyCursor at) {
     boolean onlyCounted = collector.onlyCounts();
     if (!collector.add(at)) {
       return false;

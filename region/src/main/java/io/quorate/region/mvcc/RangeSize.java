@@ -33,7 +33,7 @@ public record RangeSize(long keys, long weight, long peak) {
           .sum();
       return new RangeSize(weight == 0 ? 0 : 1, weight, weight);
     }
-    try (KeyWalk scan = query.scan(source, query.range(), revision)) {
+    try (KeyCursor scan = query.scan(source, query.range(), revision)) {
       return measure(scan, query, query.needsSort(), maxBytes);
     }
   }
@@ -44,12 +44,12 @@ public record RangeSize(long keys, long weight, long peak) {
    */
   public static long peakOfSort(
       VersionSource source, RangeQuery query, long revision, long maxBytes) {
-    try (KeyWalk scan = source.walk(query.range(), revision, query.needsValues())) {
+    try (KeyCursor scan = source.keyCursor(query.range(), revision, query.needsValues())) {
       return measure(scan, query, /* sorts= */ true, maxBytes).peak();
     }
   }
 
-  private static RangeSize measure(KeyWalk scan, RangeQuery query, boolean sorts, long maxBytes) {
+  private static RangeSize measure(KeyCursor scan, RangeQuery query, boolean sorts, long maxBytes) {
     long limit = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
     boolean replaces = sorts && query.limit() > 0;
     PriorityQueue<Candidate> candidates = new PriorityQueue<>(

@@ -32,7 +32,7 @@ final class SortingCollector implements RangeCollector {
   }
 
   @Override
-  public boolean add(KeyWalk scan) {
+  public boolean add(KeyCursor scan) {
     count++;
     Version version = scan.version();
     if (!query.accepts(version)) {

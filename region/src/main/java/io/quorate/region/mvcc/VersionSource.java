@@ -35,14 +35,14 @@ public interface VersionSource {
    *
    * @param values whether to load values
    */
-  KeyWalk walk(KeyRange range, long revision, boolean values);
+  KeyCursor keyCursor(KeyRange range, long revision, boolean values);
 
   /**
-   * Same as {@link #walk}, in descending order. The default holds the whole range in memory, so
-   * every source over stored data overrides it.
+   * Same as {@link #keyCursor}, in descending order. The default holds the whole range in memory,
+   * so every source over stored data overrides it.
    */
-  default KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
-    try (KeyWalk ascending = walk(range, revision, values)) {
+  default KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
+    try (KeyCursor ascending = keyCursor(range, revision, values)) {
       return new BufferedReverseScan(ascending);
     }
   }

@@ -32,7 +32,7 @@ final class FrozenReplicas {
         .replica(merge.left())
         .map(record -> switch (record.state()) {
           case EMPTY, INSTALLING, HELD -> true;
-          case REMOVED, DAMAGED, MERGED -> false;
+          case REMOVED, CORRUPT, MERGED -> false;
         })
         .orElseGet(() -> store.has(merge.left()));
     return applies

@@ -87,7 +87,7 @@ public final class ReplicaLifecycle
   private final Map<RegionId, Running> running = new ConcurrentHashMap<>();
 
   private final Set<RegionId> requested = ConcurrentHashMap.newKeySet();
-  private final DamagedReplicas corruptReplicas;
+  private final CorruptReplicas corruptReplicas;
   /** Snapshot installation retries per region. Guarded by the lock. */
   private final Map<RegionId, Integer> refills = new HashMap<>();
 
@@ -142,7 +142,7 @@ public final class ReplicaLifecycle
     this.deletion = new ReplicaDeletion(store, database, raft);
     this.removals =
         new RemovalQueue(store, database, runner.newThread("store-" + self + "-removals"));
-    this.corruptReplicas = new DamagedReplicas(store, database, deletion);
+    this.corruptReplicas = new CorruptReplicas(store, database, deletion);
     this.claims = new RangeClaims(store);
 
     this.install = new SnapshotInstaller(store, database);
@@ -150,7 +150,7 @@ public final class ReplicaLifecycle
     this.engine = engine;
     this.lock = lock;
     this.missingReplicaRequests = new MissingReplicaRequests(
-        limits.asksRemembered(), limits.missingReplicaDelay().toNanos());
+        limits.requestsRemembered(), limits.missingReplicaDelay().toNanos());
     this.thread = runner.newThread("store-" + self + "-replicas");
   }
 
@@ -246,7 +246,7 @@ public final class ReplicaLifecycle
   }
 
   /** Returns the corrupt replicas, which wait to be destroyed. */
-  public Map<RegionId, DamagedReplicas.Damage> damaged() {
+  public Map<RegionId, CorruptReplicas.Corruption> corruptReplicas() {
     return corruptReplicas.all();
   }
 
@@ -257,7 +257,7 @@ public final class ReplicaLifecycle
 
   /** Queues the creation of an empty replica. Thread-safe; does not block. */
   private void queue(RegionId region, Runnable creation) {
-    if (requested.size() < limits.asksRemembered() && requested.add(region)) {
+    if (requested.size() < limits.requestsRemembered() && requested.add(region)) {
       later(() -> {
         try {
           creation.run();
@@ -386,7 +386,7 @@ public final class ReplicaLifecycle
   }
 
   @Override
-  public void damaged(ReplicaStateMachine machine, String reason) {
+  public void onCorruption(ReplicaStateMachine machine, String reason) {
     whileHere(machine, bad -> {
       corruptReplicas.remember(machine.region(), machine.self().replica(), reason);
       // Its log is intact, but this replica must not be leader, neither now nor after a restart.

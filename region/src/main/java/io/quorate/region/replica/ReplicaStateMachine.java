@@ -36,7 +36,8 @@ import org.rocksdb.WriteBatch;
  */
 final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, ChunkedSnapshots {
   /**
-   * Callbacks, called on the apply thread; {@link #damaged} also on reader threads. Must be short.
+   * Callbacks, called on the apply thread; {@link #corruptReplicas} also on reader threads. Must be
+   * short.
    */
   interface LifecycleListener {
     /** Called when a snapshot has filled an empty replica. */
@@ -52,7 +53,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ch
     void broken(ReplicaStateMachine machine);
 
     /** Called when the replica's data differs from its leader's. */
-    void damaged(ReplicaStateMachine machine, String reason);
+    void onCorruption(ReplicaStateMachine machine, String reason);
   }
 
   /** Resources that all replicas of a store share. */
@@ -82,7 +83,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ch
 
   private RegionStateMachine machine(RegionStore store) {
     RegionStateMachine created = new RegionStateMachine(store, shared.parts());
-    created.onDamage(reason -> shared.lifecycleListener().damaged(this, reason));
+    created.setCorruptionListener(reason -> shared.lifecycleListener().onCorruption(this, reason));
     created.onBroken(() -> shared.lifecycleListener().broken(this));
     return created;
   }
@@ -215,7 +216,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ch
   public void onLogDamaged(String reason) {
     RegionStateMachine machine = inner;
     if (machine != null && hasMajorityWithoutSelf(machine.descriptor())) {
-      machine.damaged(reason);
+      machine.onCorruption(reason);
     } else {
       onFailure(reason);
     }

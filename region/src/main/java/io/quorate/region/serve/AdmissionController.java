@@ -206,7 +206,7 @@ final class AdmissionController {
     }
     if (call.request().message().hasLockWait()) {
       // The response is only a hint, so leadership need not be confirmed.
-      paths.lockWaits().answer(call);
+      paths.lockWaits().handle(call);
     } else {
       paths.reads().addGet(call);
     }
@@ -383,7 +383,7 @@ final class AdmissionController {
         && !store
             .memory()
             .admitsLease(NamespaceKeys.of(context.descriptor().range()), context.now())
-        && context.read(call, () -> store.leases().home(grant.id()) == null).orElse(false)) {
+        && context.read(call, () -> store.leases().owned(grant.id()) == null).orElse(false)) {
       call.refuse(Refusal.TOO_MANY_LEASES);
     }
     return !call.hasResponded();
@@ -496,7 +496,7 @@ final class AdmissionController {
       call.fail(context.errors().notLeader());
       return false;
     }
-    RegionStore.Shape epochState = store.epochState();
+    RegionStore.EpochState epochState = store.epochState();
     RegionDescriptor region = epochState.descriptor();
     KeyRange range = region.range();
     if (epochState.frozen()) {
@@ -520,7 +520,7 @@ final class AdmissionController {
   }
 
   private void recordLoad(Call call) {
-    int place = load.note(call.bytes());
+    int place = load.offer(call.bytes());
     if (place >= 0) {
       Footprint footprint = call.footprint();
       load.keep(

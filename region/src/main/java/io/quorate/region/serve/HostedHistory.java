@@ -22,12 +22,12 @@ record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implem
   }
 
   @Override
-  public long floor() {
+  public long gcSafePoint() {
     return store.gcSafePoint();
   }
 
   @Override
-  public long lastStamp() {
+  public long lastRevision() {
     return Math.min(store.lastRevision(), store.locks().lowestCommit() - 1);
   }
 
@@ -42,7 +42,7 @@ record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implem
   }
 
   @Override
-  public void advanceFloor(long to) {
+  public void advanceGcSafePoint(long to) {
     host.advanceGcSafePoint(to);
   }
 

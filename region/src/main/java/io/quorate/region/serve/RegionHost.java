@@ -398,7 +398,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Returns the whole record of a lease that the region owns. Blocks on disk I/O. */
   public Optional<LeaseRecord> storedLease(long lease) {
-    return Optional.ofNullable(machine.store().leases().home(lease));
+    return Optional.ofNullable(machine.store().leases().owned(lease));
   }
 
   /**
@@ -491,7 +491,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /** Called on the apply thread. */
-  void onLeases(List<LeaseChange.Home> changes) {
+  void onLeases(List<LeaseChange.Owned> changes) {
     post(() -> paths.onLeasesChanged(changes));
   }
 

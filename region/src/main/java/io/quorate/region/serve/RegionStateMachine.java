@@ -106,7 +106,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     this.splitListener = parts.splitListener();
     this.mergeListener = parts.mergeListener();
 
-    this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::damaged);
+    this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::onCorruption);
     this.watchers = parts.watchFactory().hub(store, reason -> onFailure(reason));
     this.applier = new EntryApplier(store, store.applyBytes(), applyListener());
   }
@@ -127,7 +127,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   }
 
   /** Sets the listener for corrupt data, such as a checksum that differs from the leader's. */
-  public void onDamage(Consumer<String> listener) {
+  public void setCorruptionListener(Consumer<String> listener) {
     onCorruption = listener;
   }
 
@@ -147,7 +147,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   /**
    * Stops the replica because its data or log is corrupt, and reports it so that it is replaced.
    */
-  public void damaged(String reason) {
+  public void onCorruption(String reason) {
     onFailure(reason);
     onCorruption.accept(reason);
   }
@@ -389,7 +389,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached.onExpiries(expiries);
     }
     if (session.changesLocks()) {
-      attached.txns().turns().onApplied(session.lockChanges());
+      attached.txns().lockWaits().onApplied(session.lockChanges());
     }
   }
 

@@ -96,7 +96,7 @@ final class RequestPaths {
         raft,
         reader,
         inFlight,
-        new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::answer),
+        new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::handle),
         services.readRounds());
     DeletionSteps deletions = new DeletionSteps(
         context,
@@ -112,7 +112,15 @@ final class RequestPaths {
         context,
         services,
         new AdmissionController.Paths(
-            writes, reads, reader, resolver, leases, registrar, txns.turns(), deletions, waiting),
+            writes,
+            reads,
+            reader,
+            resolver,
+            leases,
+            registrar,
+            txns.lockWaits(),
+            deletions,
+            waiting),
         load,
         raft.self().replica());
     this.activity = services.active().member(context.descriptor().id(), this::needsTicks);
@@ -140,14 +148,14 @@ final class RequestPaths {
   }
 
   private void onOutcome(Call call, Outcome outcome) {
-    txns.turns().onOutcome(call, outcome);
+    txns.lockWaits().onOutcome(call, outcome);
   }
 
   private void respondToLeaseQuery(Call call) {
     if (call.request().message().hasKeyTimeToLive()) {
       expirer.respondWithRemainingTime(call);
     } else {
-      leases.answer(call);
+      leases.handle(call);
     }
   }
 
@@ -274,7 +282,7 @@ final class RequestPaths {
     reads.release();
   }
 
-  void onLeasesChanged(List<LeaseChange.Home> changes) {
+  void onLeasesChanged(List<LeaseChange.Owned> changes) {
     leases.onChanged(changes);
   }
 

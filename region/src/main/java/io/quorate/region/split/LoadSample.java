@@ -40,7 +40,7 @@ public final class LoadSample {
    *
    * @return position for {@link #keep}; -1 if the request is not sampled
    */
-  public int note(int size) {
+  public int offer(int size) {
     requests++;
     bytes += size;
     if (requests <= SAMPLES) {

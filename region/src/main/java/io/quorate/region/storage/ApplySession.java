@@ -19,12 +19,11 @@ import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.codec.HintedCommands;
-import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.lease.PendingLeases;
 import io.quorate.region.mvcc.BulkDeletion;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.column.LeaseColumnFamily;
@@ -105,13 +104,6 @@ public final class ApplySession implements RegionView, AutoCloseable {
         store.database(), store.idempotencyKeys(), before.descriptor().range(), recent, pending);
     this.locks = new PendingLocks(before.locks());
     this.position = new SessionPosition(before.descriptor().id(), before.position());
-  }
-
-  /** Decodes and applies an entry, like {@link #apply(long, long, LogCommands)}. */
-  public List<Outcome> applyEntry(LogEntry entry) {
-    HintedCommands hinted = LogCodec.decodeHinted(entry.data().unsafeArray());
-    acceptHints(hinted);
-    return apply(entry.index(), entry.term(), hinted.entry());
   }
 
   /**
@@ -290,8 +282,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   /** Returns the changes of leases that this region owns. */
-  public List<LeaseChange.Home> ownedLeases() {
-    return leaseChanges(LeaseChange.Home.class);
+  public List<LeaseChange.Owned> ownedLeases() {
+    return leaseChanges(LeaseChange.Owned.class);
   }
 
   /** Returns the changes of the index of keys with a time to live, in order. */
@@ -506,12 +498,12 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return pending.walk(range, revision, values);
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
+    return pending.keyCursor(range, revision, values);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
     return pending.scanReverse(range, revision, values);
   }
 

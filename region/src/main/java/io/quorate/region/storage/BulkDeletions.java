@@ -6,7 +6,7 @@ import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.BulkDeletion;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.column.LeaseColumnFamily;
@@ -87,7 +87,7 @@ final class BulkDeletions {
 
   private void addRange(
       StagedWrite write, SessionVersions versions, ReplacedHeads replaced, int number) {
-    try (KeyWalk scan = pending.scanBefore(number)) {
+    try (KeyCursor scan = pending.scanBefore(number)) {
       while (scan.next()) {
         if (scan.isLive()) {
           WriteBatchEncoder batch = write.next();

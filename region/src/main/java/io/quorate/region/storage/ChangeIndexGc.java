@@ -72,7 +72,7 @@ final class ChangeIndexGc implements GcPass.Work {
       }
       changes.add(store, region.id(), after, span.lastReplacing());
       collect(changes, records);
-      NotedChange next = changes.peek();
+      IndexedChange next = changes.peek();
       reached = next == null ? span.goal() : Math.min(span.goal(), next.revision()) - 1;
       return reached;
     }
@@ -80,11 +80,11 @@ final class ChangeIndexGc implements GcPass.Work {
 
   private void collect(ChangeScan changes, int records) {
     // For each key, the last change under which versions must be searched.
-    Map<Bytes, NotedChange> belowSafePoint = new TreeMap<>();
-    Map<Bytes, NotedChange> atSafePoint = new TreeMap<>();
+    Map<Bytes, IndexedChange> belowSafePoint = new TreeMap<>();
+    Map<Bytes, IndexedChange> atSafePoint = new TreeMap<>();
     long end = visited + records;
     long keyBytes = 0;
-    for (NotedChange next = changes.peek();
+    for (IndexedChange next = changes.peek();
         next != null
             && ((visited < end && keyBytes < STEP_BYTES) || next.place().equals(after));
         next = changes.peek()) {
@@ -99,7 +99,7 @@ final class ChangeIndexGc implements GcPass.Work {
         (next.revision() > span.goal() ? atSafePoint : belowSafePoint).put(entry.key(), next);
       }
     }
-    for (Map<Bytes, NotedChange> searches : List.of(belowSafePoint, atSafePoint)) {
+    for (Map<Bytes, IndexedChange> searches : List.of(belowSafePoint, atSafePoint)) {
       // A search must not find what is already on the list.
       removals.write();
       searches.values().forEach(this::removeUnder);
@@ -123,7 +123,7 @@ final class ChangeIndexGc implements GcPass.Work {
   }
 
   /** Removes the versions under a change. A tombstone below the safe point follows them. */
-  private void removeUnder(NotedChange change) {
+  private void removeUnder(IndexedChange change) {
     byte[] kept = VersionKey.encode(
         Keyspace.USER, change.key(), change.revision(), change.place().sub(), change.delete());
     boolean exists = false;

@@ -27,8 +27,8 @@ public final class ChangeReader {
    * @param changes earliest changes, in order
    * @param all whether these are all changes; false if the limit was reached
    */
-  public record Sweep(List<NotedChange> changes, boolean all) {
-    public Sweep {
+  public record FullScan(List<IndexedChange> changes, boolean all) {
+    public FullScan {
       changes = List.copyOf(changes);
     }
   }
@@ -94,17 +94,17 @@ public final class ChangeReader {
    * @param range must be inside the region's range
    * @param max maximum number of changes to return
    */
-  public Sweep sweep(KeyRange range, ChangeRevision after, long upTo, int max) {
-    List<NotedChange> earliest = new ArrayList<>();
+  public FullScan scanAll(KeyRange range, ChangeRevision after, long upTo, int max) {
+    List<IndexedChange> earliest = new ArrayList<>();
     boolean all = true;
     for (VersionScan scan = scan(range, after, upTo); !scan.isDone(); ) {
       earliest.addAll(scan.step(max));
-      earliest.sort(Comparator.comparing(NotedChange::place));
+      earliest.sort(Comparator.comparing(IndexedChange::place));
       if (earliest.size() > max) {
         all = false;
         earliest.subList(max, earliest.size()).clear();
       }
     }
-    return new Sweep(earliest, all);
+    return new FullScan(earliest, all);
   }
 }

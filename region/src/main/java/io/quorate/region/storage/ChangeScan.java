@@ -26,7 +26,7 @@ public final class ChangeScan implements AutoCloseable {
     private final Slice upper;
     private final ReadOptions options;
     private final RocksIterator entries;
-    private @Nullable NotedChange head;
+    private @Nullable IndexedChange head;
     private ChangeRecord.@Nullable Change entry;
 
     Lane(SharedStore store, RegionId region, ChangeRevision after, long upTo, boolean cached) {
@@ -49,7 +49,8 @@ public final class ChangeScan implements AutoCloseable {
       if (entries.isValid()) {
         ChangeRecord.Change change = ChangeRecord.decode(entries.value());
         entry = change;
-        head = new NotedChange(ChangeRecord.position(entries.key()), change.key(), change.delete());
+        head =
+            new IndexedChange(ChangeRecord.position(entries.key()), change.key(), change.delete());
         return;
       }
       head = null;
@@ -100,12 +101,12 @@ public final class ChangeScan implements AutoCloseable {
   }
 
   /** Returns the next change; null at the end. */
-  public @Nullable NotedChange next() {
+  public @Nullable IndexedChange next() {
     Lane first = first();
     if (first == null) {
       return null;
     }
-    NotedChange next = first.head;
+    IndexedChange next = first.head;
     first.entries.next();
     first.fetch();
     return next;
@@ -119,7 +120,7 @@ public final class ChangeScan implements AutoCloseable {
   }
 
   /** Returns the change that {@link #next} will return, without moving. */
-  public @Nullable NotedChange peek() {
+  public @Nullable IndexedChange peek() {
     Lane first = first();
     return first == null ? null : first.head;
   }
@@ -127,7 +128,7 @@ public final class ChangeScan implements AutoCloseable {
   private @Nullable Lane first() {
     Lane first = null;
     for (Lane lane : lanes) {
-      NotedChange head = lane.head;
+      IndexedChange head = lane.head;
       if (head != null
           && (first == null
               || first.head == null

@@ -8,7 +8,7 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Result;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.transaction.TxnKeyError;
@@ -76,7 +76,7 @@ public final class CommandReader {
   /** Returns whether the range has more than this many live keys now. */
   public boolean hasMoreKeys(KeyRange range, long keys) {
     long live = 0;
-    try (KeyWalk scan = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+    try (KeyCursor scan = versions.keyCursor(range, VersionSource.NEWEST, /* values= */ false)) {
       while (live <= keys && scan.next()) {
         live += scan.isLive() ? 1 : 0;
       }

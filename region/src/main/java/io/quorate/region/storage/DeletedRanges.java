@@ -3,7 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyCounter;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.transaction.LockTable;
@@ -69,13 +69,13 @@ final class DeletedRanges implements VersionSource {
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
     return new Concatenation(
-        visible(range).map(part -> base.walk(part, revision, values)).toList());
+        visible(range).map(part -> base.keyCursor(part, revision, values)).toList());
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
     return new Concatenation(visible(range)
         .sorted(Comparator.comparing(KeyRange::start).reversed())
         .map(part -> base.scanReverse(part, revision, values))
@@ -89,11 +89,11 @@ final class DeletedRanges implements VersionSource {
   }
 
   /** Walks over one range after the other. */
-  private static final class Concatenation implements KeyWalk {
-    private final List<KeyWalk> parts;
+  private static final class Concatenation implements KeyCursor {
+    private final List<KeyCursor> parts;
     private int current;
 
-    Concatenation(List<KeyWalk> parts) {
+    Concatenation(List<KeyCursor> parts) {
       this.parts = parts;
     }
 
@@ -122,7 +122,7 @@ final class DeletedRanges implements VersionSource {
 
     @Override
     public void close() {
-      parts.forEach(KeyWalk::close);
+      parts.forEach(KeyCursor::close);
     }
   }
 }

@@ -12,7 +12,7 @@ import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.StoreDatabase;
@@ -90,7 +90,7 @@ public final class DeletionCost {
       addKey(range.start());
       return;
     }
-    try (KeyWalk scan = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+    try (KeyCursor scan = versions.keyCursor(range, VersionSource.NEWEST, /* values= */ false)) {
       for (int seen = 0; bytes <= limit && scan.next(); seen++) {
         if (seen == COUNTED_KEYS) {
           bytes += FILE_FACTOR * database.newestBytes(KeyRange.of(scan.key(), range.end()));

@@ -9,10 +9,10 @@ import io.quorate.region.mvcc.ByteWriter;
  *
  * @param upTo no key has more than one version at or below this revision, and none has a tombstone
  *     there
- * @param notedFrom all changes above this revision are in this store's change index under the
+ * @param indexedFrom all changes above this revision are in this store's change index under the
  *     region's own id; earlier ones may be missing or under other ids
  */
-public record GcCheckpoint(long upTo, long notedFrom) {
+public record GcCheckpoint(long upTo, long indexedFrom) {
   /** Checkpoint of a region that starts empty. */
   static final GcCheckpoint EMPTY = new GcCheckpoint(0, 0);
 
@@ -23,19 +23,19 @@ public record GcCheckpoint(long upTo, long notedFrom) {
    * must be scanned.
    */
   boolean needsScan() {
-    return upTo < notedFrom;
+    return upTo < indexedFrom;
   }
 
   /** Returns the revision above which the change index is complete under the region's own id. */
   long wholeAbove() {
-    return Math.max(upTo, notedFrom);
+    return Math.max(upTo, indexedFrom);
   }
 
   byte[] encode() {
     return new ByteWriter(24)
         .putByte(FORMAT)
         .putVarint(upTo)
-        .putVarint(notedFrom)
+        .putVarint(indexedFrom)
         .putChecksum(0)
         .toByteArray();
   }

@@ -123,7 +123,7 @@ public final class GcPass {
       return Optional.empty();
     }
     Optional<List<Lineage.Ancestor>> sources = InheritedChanges.sources(store, region, from);
-    return sources.isPresent() || goal >= from.notedFrom() - 1
+    return sources.isPresent() || goal >= from.indexedFrom() - 1
         ? Optional.of(new GcPass(store, region, mark, goal, from, sources))
         : Optional.empty();
   }
@@ -152,7 +152,7 @@ public final class GcPass {
   }
 
   private boolean record(long upTo, boolean trim) {
-    GcCheckpoint next = new GcCheckpoint(Math.max(upTo, recorded.upTo()), recorded.notedFrom());
+    GcCheckpoint next = new GcCheckpoint(Math.max(upTo, recorded.upTo()), recorded.indexedFrom());
     RegionId id = mark.region().id();
     boolean written = writeCheckpoint(store, region, mark, recorded, next, batch -> {
       if (trim) {

@@ -7,7 +7,7 @@ import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.RegionColumnRanges;
@@ -47,7 +47,7 @@ final class Ingestion {
 
   /** Returns whether the range has no version, not even a tombstone. */
   static boolean isEmpty(VersionSource stored, KeyRange range) {
-    try (KeyWalk scan = stored.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+    try (KeyCursor scan = stored.keyCursor(range, VersionSource.NEWEST, /* values= */ false)) {
       return !scan.next();
     }
   }

@@ -91,7 +91,7 @@ final class InheritedChanges {
     List<Lineage.Ancestor> needed = store.lineage(region.descriptor().id()).ancestors().stream()
         .filter(ancestor -> ancestor.upTo() > own.upTo())
         .toList();
-    long indexedFrom = own.notedFrom();
+    long indexedFrom = own.indexedFrom();
     long bytes = 0;
     for (int i = needed.size() - 1; i >= 0; i--) {
       Lineage.Ancestor ancestor = needed.get(i);
@@ -102,7 +102,7 @@ final class InheritedChanges {
           || !store.hasSplitOff(ancestor.region(), region.descriptor().range())) {
         return Optional.empty();
       }
-      indexedFrom = theirs.get().notedFrom();
+      indexedFrom = theirs.get().indexedFrom();
       bytes += store.database().approximateBytes(entries(ancestor, own.upTo()));
     }
     return indexedFrom <= own.upTo() && bytes <= Math.max(FEW_BYTES, region.approximateBytes())
@@ -122,7 +122,7 @@ final class InheritedChanges {
     // A merge after the split raises notedFrom, and may lower upTo below the removed entries.
     return store
         .gcCheckpoint(ancestor.region())
-        .filter(theirs -> theirs.upTo() <= revision && theirs.notedFrom() < ancestor.upTo());
+        .filter(theirs -> theirs.upTo() <= revision && theirs.indexedFrom() < ancestor.upTo());
   }
 
   private static FamilySlice entries(Lineage.Ancestor ancestor, long after) {

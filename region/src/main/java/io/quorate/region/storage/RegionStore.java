@@ -73,7 +73,8 @@ public final class RegionStore {
    * @param locks locks at this epoch; after a split this table still contains the locks of moved
    *     keys
    */
-  public record Shape(RegionDescriptor descriptor, long grownAt, boolean frozen, LockTable locks) {}
+  public record EpochState(
+      RegionDescriptor descriptor, long grownAt, boolean frozen, LockTable locks) {}
 
   RegionStore(SharedStore store, State state, ReplicaIndex.Stage stage) {
     this.guard = new DataGuard(store::forget);
@@ -93,9 +94,9 @@ public final class RegionStore {
     this.inherited = new InheritedChanges(store);
   }
 
-  public Shape epochState() {
+  public EpochState epochState() {
     State now = state;
-    return new Shape(now.descriptor(), now.grownAt(), now.merge().isFrozen(), now.locks());
+    return new EpochState(now.descriptor(), now.grownAt(), now.merge().isFrozen(), now.locks());
   }
 
   /** Returns the region's replicated merge state. */
@@ -424,7 +425,7 @@ public final class RegionStore {
   }
 
   /** Returns the version of an entry in the change index. */
-  public Version indexedVersion(NotedChange change) {
+  public Version indexedVersion(IndexedChange change) {
     return versions.indexedVersion(change);
   }
 

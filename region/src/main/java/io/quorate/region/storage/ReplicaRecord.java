@@ -21,7 +21,7 @@ public record ReplicaRecord(long replica, State state, List<KeyRange> ranges) {
 
   // Records contain positions in this list. Never reorder it; append new states at the end.
   private static final List<State> STATES = List.of(
-      State.EMPTY, State.INSTALLING, State.HELD, State.REMOVED, State.DAMAGED, State.MERGED);
+      State.EMPTY, State.INSTALLING, State.HELD, State.REMOVED, State.CORRUPT, State.MERGED);
 
   /** State of a replica. */
   public enum State {
@@ -37,7 +37,7 @@ public record ReplicaRecord(long replica, State state, List<KeyRange> ranges) {
     /** Has applied its own removal, and must be destroyed. */
     REMOVED,
     /** Its data differs from the leader's. It is never started again, and waits to be destroyed. */
-    DAMAGED,
+    CORRUPT,
     /** The region was merged into its left neighbour. Only the remaining log must be deleted. */
     MERGED
   }

@@ -5,7 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.lease.LeaseView;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.transaction.LockView;
@@ -57,12 +57,12 @@ record RevisionView(
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long asOf, boolean values) {
-    return versions.walk(range, Math.min(asOf, revision), values);
+  public KeyCursor keyCursor(KeyRange range, long asOf, boolean values) {
+    return versions.keyCursor(range, Math.min(asOf, revision), values);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long asOf, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long asOf, boolean values) {
     return versions.scanReverse(range, Math.min(asOf, revision), values);
   }
 }

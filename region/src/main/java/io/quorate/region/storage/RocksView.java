@@ -4,7 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
 import io.quorate.region.mvcc.KeyCounter;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
@@ -103,7 +103,7 @@ final class RocksView implements VersionSource {
   /**
    * Returns the version of an entry in the change index; {@link Version#NONE} if it was collected.
    */
-  Version indexedVersion(NotedChange change) {
+  Version indexedVersion(IndexedChange change) {
     Version cached = store.cache().get(change.key());
     if (cached != null && isVersionOf(change, cached)) {
       return cached;
@@ -124,18 +124,18 @@ final class RocksView implements VersionSource {
     return record == null ? Version.NONE : VersionRecord.decode(storageKey, record, true);
   }
 
-  private static boolean isVersionOf(NotedChange change, Version version) {
+  private static boolean isVersionOf(IndexedChange change, Version version) {
     return version.modRevision() == change.revision()
         && version.sub() == change.place().sub();
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
     return disk.scan(range, revision, values);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
     return disk.scanReverse(range, revision, values);
   }
 

@@ -322,7 +322,7 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /** Records the state of a replica, without a sync. */
-  public void note(RegionId region, long replica, ReplicaRecord.State recorded) {
+  public void recordState(RegionId region, long replica, ReplicaRecord.State recorded) {
     try (WriteBatch batch = new WriteBatch()) {
       record(batch, region, replica, recorded);
       database.write(batch);

@@ -8,8 +8,8 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.lease.ExpireKeys;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.KeyVersion;
-import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
@@ -186,12 +186,12 @@ final class StoredVersions implements VersionSource {
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return stored.walk(range, revision, values);
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
+    return stored.keyCursor(range, revision, values);
   }
 
   @Override
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
     return stored.scanReverse(range, revision, values);
   }
 }

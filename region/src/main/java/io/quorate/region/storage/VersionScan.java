@@ -47,8 +47,8 @@ public final class VersionScan {
    * @param max maximum number of changes to return, at least 1
    * @return the changes of these keys, in the order of the history
    */
-  public List<NotedChange> step(int max) {
-    List<NotedChange> changes = new ArrayList<>();
+  public List<IndexedChange> step(int max) {
+    List<IndexedChange> changes = new ArrayList<>();
     if (from == null) {
       return changes;
     }
@@ -61,14 +61,14 @@ public final class VersionScan {
         byte[] at = versions.place();
         ChangeRevision position = new ChangeRevision(VersionKey.revision(at), VersionKey.sub(at));
         if (position.revision() <= upTo && position.compareTo(after) > 0) {
-          changes.add(new NotedChange(position, VersionKey.key(at), VersionKey.isTombstone(at)));
+          changes.add(new IndexedChange(position, VersionKey.key(at), VersionKey.isTombstone(at)));
           bytes += at.length;
         }
       }
 
       from = versions.isValid() ? versions.place() : null;
     }
-    changes.sort(Comparator.comparing(NotedChange::place));
+    changes.sort(Comparator.comparing(IndexedChange::place));
     return changes;
   }
 }

@@ -49,13 +49,19 @@ public final class LockQueue<W> {
    * @param self transaction whose own locks and turns do not block it
    * @param writes whether read locks block the request, too
    * @param since start revision of the transaction's first attempt; the lowest one is served first
-   * @param turn whether a turn is requested; otherwise the request is served as soon as no lock
-   *     blocks it
+   * @param wantsPriority whether a turn is requested; otherwise the request is served as soon as no
+   *     lock blocks it
    * @param until end of the waiting time in nanoseconds
    * @param what data of the request
    */
   public record Waiter<W>(
-      KeyRange range, TxnId self, boolean writes, long since, boolean turn, long until, W what) {
+      KeyRange range,
+      TxnId self,
+      boolean writes,
+      long since,
+      boolean wantsPriority,
+      long until,
+      W what) {
     private boolean isBlocked(LockView locks) {
       if (writes && !range.isSingle()) {
         // The writer has met a read lock of this range. Locks of single keys need not concern it.
@@ -132,7 +138,7 @@ public final class LockQueue<W> {
 
   /** Adds a request, which {@link #due} serves later. Returns false if the queue is full. */
   public boolean add(Waiter<W> one) {
-    if (one.turn()) {
+    if (one.wantsPriority()) {
       return add(
           Claim.ofLock(one.self(), one.since(), one.range(), one.writes()),
           new Times(one.until(), one.until(), grantNanos),

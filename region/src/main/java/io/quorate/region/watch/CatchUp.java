@@ -7,7 +7,7 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.AppliedRestore;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.ChangeScan;
-import io.quorate.region.storage.NotedChange;
+import io.quorate.region.storage.IndexedChange;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.ReplicaRead;
 import io.quorate.region.storage.VersionScan;
@@ -144,7 +144,7 @@ final class CatchUp {
         && job.upTo() - job.next() >= MANY_REVISIONS) {
       // Otherwise each watch of a burst would read all that was written while it waited.
       VersionScan own = store.changeReader().scan(spec.range(), job.after(), job.upTo());
-      List<NotedChange> few = own.step(FEW_CHANGES);
+      List<IndexedChange> few = own.step(FEW_CHANGES);
       if (own.isDone()) {
         return fill(spec, job, few);
       }
@@ -161,7 +161,7 @@ final class CatchUp {
     }
     meters.countFullScan();
     VersionScan versions = store.changeReader().scan(spec.range(), job.after(), job.upTo());
-    List<NotedChange> first = versions.step(limits.sweepChanges());
+    List<IndexedChange> first = versions.step(limits.fullScanChanges());
     if (versions.isDone()) {
       Slice slice = fill(spec, job, first);
       if (slice == null || slice.complete() || slice.result() != Result.READ) {
@@ -184,7 +184,7 @@ final class CatchUp {
       }
       try {
         if (!scan.versions().isDone()) {
-          changes.addRun(scan.versions().step(limits.sweepChanges()));
+          changes.addRun(scan.versions().step(limits.fullScanChanges()));
           return Slice.empty(job, /* complete= */ false);
         }
         changes.seek(job.after());
@@ -199,11 +199,11 @@ final class CatchUp {
   }
 
   /** Fills one slice from all changes of a job. Returns null if a version was missing. */
-  private @Nullable Slice fill(WatchSpec spec, Job job, List<NotedChange> changes) {
+  private @Nullable Slice fill(WatchSpec spec, Job job, List<IndexedChange> changes) {
     // Keys of a restore share positions. As in the index, each position counts once.
-    TreeMap<ChangeRevision, NotedChange> all = new TreeMap<>();
+    TreeMap<ChangeRevision, IndexedChange> all = new TreeMap<>();
     changes.forEach(change -> all.put(change.place(), change));
-    ArrayDeque<NotedChange> left = new ArrayDeque<>(all.values());
+    ArrayDeque<IndexedChange> left = new ArrayDeque<>(all.values());
     return fill(spec, job, left::peek, left::poll, job.upTo());
   }
 
@@ -215,14 +215,14 @@ final class CatchUp {
   private @Nullable Slice fill(
       WatchSpec spec,
       Job job,
-      Supplier<@Nullable NotedChange> peek,
-      Supplier<@Nullable NotedChange> next,
+      Supplier<@Nullable IndexedChange> peek,
+      Supplier<@Nullable IndexedChange> next,
       long upTo) {
     List<Event> events = new ArrayList<>();
     ChangeRevision reached = job.after();
     int bytes = 0;
     int checked = 0;
-    NotedChange change = peek.get();
+    IndexedChange change = peek.get();
     while (change != null
         && change.revision() <= upTo
         && bytes < limits.sliceBytes()

@@ -6,7 +6,7 @@ import com.github.benmanes.caffeine.cache.Scheduler;
 import io.quorate.memory.Spool;
 import io.quorate.model.KeyRange;
 import io.quorate.region.storage.ChangeRevision;
-import io.quorate.region.storage.NotedChange;
+import io.quorate.region.storage.IndexedChange;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.ReplicaRead;
 import io.quorate.region.storage.VersionScan;
@@ -78,7 +78,7 @@ final class ScanCache {
       CatchUp.Job job,
       ReplicaRead read,
       VersionScan versions,
-      List<NotedChange> first) {
+      List<IndexedChange> first) {
     SortedChanges changes = new SortedChanges(spool);
     try {
       changes.addRun(first);

@@ -5,7 +5,7 @@ import io.quorate.memory.SortCursor;
 import io.quorate.memory.Spool;
 import io.quorate.model.Bytes;
 import io.quorate.region.storage.ChangeRevision;
-import io.quorate.region.storage.NotedChange;
+import io.quorate.region.storage.IndexedChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class SortedChanges {
   private static final int BLOCK_BYTES = 16 << 10;
 
-  private final ExternalSort<ChangeRevision, NotedChange> sort;
+  private final ExternalSort<ChangeRevision, IndexedChange> sort;
 
   /** Null before the first seek. */
-  private @Nullable SortCursor<ChangeRevision, NotedChange> cursor;
+  private @Nullable SortCursor<ChangeRevision, IndexedChange> cursor;
 
   /** Position after which the cursor continues; null before the first seek. */
   private @Nullable ChangeRevision position;
@@ -32,13 +32,13 @@ final class SortedChanges {
   }
 
   /** Adds changes that are in order. Must be called before the first {@link #seek}. */
-  void addRun(List<NotedChange> changes) {
+  void addRun(List<IndexedChange> changes) {
     sort.addRun(changes);
   }
 
   /** Continues after a position. Reads nothing if the next change remains the same. */
   void seek(ChangeRevision after) {
-    NotedChange next = peek();
+    IndexedChange next = peek();
     if (position == null
         || after.compareTo(position) < 0
         || (next != null && next.place().compareTo(after) <= 0)) {
@@ -49,14 +49,14 @@ final class SortedChanges {
 
   /** Returns the next change without moving; null at the end. */
   @Nullable
-  NotedChange peek() {
+  IndexedChange peek() {
     return cursor == null ? null : cursor.peek();
   }
 
   /** Returns the next change; null at the end. */
   @Nullable
-  NotedChange next() {
-    NotedChange next = peek();
+  IndexedChange next() {
+    IndexedChange next = peek();
     if (next != null) {
       skipPast(next.place());
     }
@@ -80,24 +80,24 @@ final class SortedChanges {
     sort.close();
   }
 
-  private static final class Format implements ExternalSort.Format<ChangeRevision, NotedChange> {
+  private static final class Format implements ExternalSort.Format<ChangeRevision, IndexedChange> {
     /**
      * Size of an encoded change without its key: revision, sub-revision, type, length of the key.
      */
     private static final int FIXED_BYTES = Long.BYTES + Integer.BYTES + 1 + Integer.BYTES;
 
     @Override
-    public ChangeRevision key(NotedChange change) {
+    public ChangeRevision key(IndexedChange change) {
       return change.place();
     }
 
     @Override
-    public int size(NotedChange change) {
+    public int size(IndexedChange change) {
       return FIXED_BYTES + change.key().length();
     }
 
     @Override
-    public void write(NotedChange change, ByteBuffer out) {
+    public void write(IndexedChange change, ByteBuffer out) {
       out.putLong(change.revision())
           .putInt(change.place().sub())
           .put((byte) (change.delete() ? 1 : 0))
@@ -106,12 +106,12 @@ final class SortedChanges {
     }
 
     @Override
-    public NotedChange read(ByteBuffer in) {
+    public IndexedChange read(ByteBuffer in) {
       ChangeRevision place = new ChangeRevision(in.getLong(), in.getInt());
       boolean delete = in.get() != 0;
       byte[] key = new byte[in.getInt()];
       in.get(key);
-      return new NotedChange(place, Bytes.wrap(key), delete);
+      return new IndexedChange(place, Bytes.wrap(key), delete);
     }
   }
 }

@@ -60,7 +60,7 @@ public final class WatchHub {
   private final List<Cursor> matched = new ArrayList<>();
 
   @GuardedBy("this")
-  private RegionStore.Shape epochState;
+  private RegionStore.EpochState epochState;
 
   /** Number of the last write that was reported. */
   @GuardedBy("this")

@@ -13,7 +13,7 @@ package io.quorate.region.watch;
  * @param sliceBytes size of the events sent to one watcher before the next one is served; a single
  *     event may exceed it
  * @param sliceChanges number of changes checked for one watcher before the next one is served
- * @param sweepChanges maximum number of changes that one step of a version scan sorts in memory
+ * @param fullScanChanges maximum number of changes that one step of a version scan sorts in memory
  * @param watches maximum number of watches per connection; more are refused
  * @param threads number of threads that read and encode events
  */
@@ -24,7 +24,7 @@ public record WatchLimits(
     long tailBytes,
     int sliceBytes,
     int sliceChanges,
-    int sweepChanges,
+    int fullScanChanges,
     int watches,
     int threads) {
   public WatchLimits {
@@ -34,7 +34,7 @@ public record WatchLimits(
         || tailBytes < 0
         || sliceBytes < 1
         || sliceChanges < 1
-        || sweepChanges < 1
+        || fullScanChanges < 1
         || watches < 1
         || threads < 1) {
       throw new IllegalArgumentException(
@@ -53,7 +53,7 @@ public record WatchLimits(
         tailBytes,
         sliceBytes,
         sliceChanges,
-        sweepChanges,
+        fullScanChanges,
         watches,
         threads);
   }

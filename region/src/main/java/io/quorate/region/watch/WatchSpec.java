@@ -1,7 +1,7 @@
 package io.quorate.region.watch;
 
 import io.quorate.model.KeyRange;
-import io.quorate.region.storage.NotedChange;
+import io.quorate.region.storage.IndexedChange;
 
 /**
  * Parameters of a watch. Pure.
@@ -49,7 +49,7 @@ public record WatchSpec(
   }
 
   /** Returns whether the watch includes the change. */
-  public boolean wants(NotedChange change) {
+  public boolean wants(IndexedChange change) {
     return wants(change.revision(), change.delete()) && range.contains(change.key());
   }
 

@@ -143,7 +143,7 @@ class AbsentStoreIT {
         usual.store().withDatabase(database),
         usual.tick(),
         usual.moves(),
-        usual.cleaning(),
+        usual.gcLimits(),
         usual.merges(),
         usual.leases(),
         usual.watch(),

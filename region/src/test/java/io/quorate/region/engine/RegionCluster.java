@@ -103,10 +103,10 @@ final class RegionCluster implements AutoCloseable {
                 TIMEOUT,
                 TIMEOUT,
                 moves.missingReplicaDelay(),
-                moves.asksRemembered(),
+                moves.requestsRemembered(),
                 moves.installRetries()),
-            usual.cleaning(),
-            new MergeLimits(TIMEOUT, usual.merges().askEvery()),
+            usual.gcLimits(),
+            new MergeLimits(TIMEOUT, usual.merges().queryEvery()),
             usual.leases(),
             usual.watch(),
             usual.resolveEvery()));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** The conditions under which files are compacted. */
 class GcLimitsTest {
-  private final CleaningLimits limits = CleaningLimits.defaults();
+  private final GcLimits limits = GcLimits.defaults();
 
   @Test
   void filesAreRewrittenOnceHalfOfTheirDataIsDeleted() {
@@ -32,6 +32,6 @@ class GcLimitsTest {
 
   @Test
   void garbageCollectionIsFasterThanTheWrites() {
-    assertThat(CleaningLimits.defaults().recordsPerTick(1_000_000)).isGreaterThan(2_000_000);
+    assertThat(GcLimits.defaults().recordsPerTick(1_000_000)).isGreaterThan(2_000_000);
   }
 }

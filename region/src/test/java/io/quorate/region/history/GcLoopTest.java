@@ -34,12 +34,12 @@ class GcLoopTest {
     }
 
     @Override
-    public long floor() {
+    public long gcSafePoint() {
       return 0;
     }
 
     @Override
-    public long lastStamp() {
+    public long lastRevision() {
       return 10;
     }
 
@@ -54,7 +54,7 @@ class GcLoopTest {
     }
 
     @Override
-    public void advanceFloor(long to) {
+    public void advanceGcSafePoint(long to) {
       proposals.add(id);
     }
 
@@ -70,8 +70,7 @@ class GcLoopTest {
     List<BusyLeader> regions = LongStream.rangeClosed(1, REGIONS)
         .mapToObj(id -> new BusyLeader(id, proposals))
         .toList();
-    CleaningLimits limits =
-        new CleaningLimits(1000, 100, PROPOSALS_PER_SECOND, Duration.ofMillis(10), 1);
+    GcLimits limits = new GcLimits(1000, 100, PROPOSALS_PER_SECOND, Duration.ofMillis(10), 1);
     try (GcLoop loop = new GcLoop(limits, () -> regions, region -> false)) {
       loop.target(5);
       loop.start();

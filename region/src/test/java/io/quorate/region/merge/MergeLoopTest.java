@@ -117,7 +117,7 @@ final class MergeLoopTest {
     }
 
     @Override
-    public void say(StoreId store, byte[] bytes) {
+    public void sendMessage(StoreId store, byte[] bytes) {
       actions.add(MergeMessage.decode(bytes));
     }
 

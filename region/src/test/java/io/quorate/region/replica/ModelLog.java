@@ -180,7 +180,7 @@ final class ModelLog {
             .as("ChangesAreComplete after %s: %s", revision, name)
             .isEqualTo(replica
                 .changeReader()
-                .sweep(range, after, replica.lastRevision(), Integer.MAX_VALUE)
+                .scanAll(range, after, replica.lastRevision(), Integer.MAX_VALUE)
                 .changes());
       }
     });

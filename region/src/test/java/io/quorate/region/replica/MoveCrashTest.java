@@ -204,7 +204,7 @@ class MoveCrashTest {
 
   @Test
   void emptyReplicaIsFilledAfterADroppedAndAFailedDownload() throws Exception {
-    disk.store().note(REGION, SELF.replica(), ReplicaRecord.State.EMPTY);
+    disk.store().recordState(REGION, SELF.replica(), ReplicaRecord.State.EMPTY);
     ReplicaStateMachine machine = machine(Optional.empty());
 
     download(machine);

@@ -84,7 +84,7 @@ class ReplicaLifecycleTest {
     public void broken(ReplicaStateMachine machine) {}
 
     @Override
-    public void damaged(ReplicaStateMachine machine, String reason) {}
+    public void onCorruption(ReplicaStateMachine machine, String reason) {}
   }
 
   @ParameterizedTest
@@ -99,7 +99,7 @@ class ReplicaLifecycleTest {
         machine(disk, deaf).onMembership(5, 2, Membership.ofVoters(List.of(new ReplicaId(2, 8))));
         assertThat(deaf.removals).isEqualTo(1);
       } else {
-        disk.store().note(REGION, 7, ReplicaRecord.State.REMOVED);
+        disk.store().recordState(REGION, 7, ReplicaRecord.State.REMOVED);
       }
       disk.reopen();
       assertThat(disk.store().replica(REGION).orElseThrow().state())
@@ -135,7 +135,7 @@ class ReplicaLifecycleTest {
         raft.empty(batch, GROUP);
         disk.database().write(batch);
       }
-      disk.store().note(REGION, 7, ReplicaRecord.State.EMPTY);
+      disk.store().recordState(REGION, 7, ReplicaRecord.State.EMPTY);
       life.startEmpty();
       Optional<?> lost = lostLogs.read(GROUP);
       assertThat(life.emptyWithoutLeader()).containsExactly(REGION);
@@ -308,10 +308,10 @@ class ReplicaLifecycleTest {
         membership = region.descriptor().epoch().membership();
         try (ReplicaLifecycle life = life(disk, raft, recorder)) {
           life.start(region);
-          life.damaged(life.machine(REGION).orElseThrow(), "it differs");
+          life.onCorruption(life.machine(REGION).orElseThrow(), "it differs");
           await().atMost(TIMEOUT).until(() -> !raft.runs(GROUP));
-          assertThat(life.damaged().get(REGION))
-              .isEqualTo(new DamagedReplicas.Damage(7, "it differs"));
+          assertThat(life.corruptReplicas().get(REGION))
+              .isEqualTo(new CorruptReplicas.Corruption(7, "it differs"));
         }
       }
       disk.reopen();
@@ -322,7 +322,7 @@ class ReplicaLifecycleTest {
           assertThat(raft.runs(GROUP)).isFalse();
           assertThat(life.held()).containsEntry(REGION, 7L);
           assertThat(life.has(REGION)).isTrue();
-          assertThat(life.damaged()).containsOnlyKeys(REGION);
+          assertThat(life.corruptReplicas()).containsOnlyKeys(REGION);
           assertThat(life.destroy(REGION, 7, membership)).as("it is a member").isFalse();
           assertThat(life.destroy(REGION, 6, membership + 1)).as("another one").isFalse();
           assertThat(data(disk)).isEqualTo(2);

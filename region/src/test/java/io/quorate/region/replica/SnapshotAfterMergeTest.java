@@ -31,7 +31,7 @@ import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.ChangeScan;
 import io.quorate.region.storage.Entries;
-import io.quorate.region.storage.NotedChange;
+import io.quorate.region.storage.IndexedChange;
 import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
@@ -85,7 +85,7 @@ class SnapshotAfterMergeTest {
     public void broken(ReplicaStateMachine machine) {}
 
     @Override
-    public void damaged(ReplicaStateMachine machine, String reason) {
+    public void onCorruption(ReplicaStateMachine machine, String reason) {
       corrupt.add(machine.region());
     }
   }
@@ -216,7 +216,7 @@ class SnapshotAfterMergeTest {
       }
       RegionStore original = awake.store().opened(part.descriptor().id()).orElseThrow();
       try (ChangeScan index = original.changeReader().changes(after, 6).orElseThrow()) {
-        assertThat(index.next()).extracting(NotedChange::revision).isEqualTo(5L);
+        assertThat(index.next()).extracting(IndexedChange::revision).isEqualTo(5L);
       }
     }
   }

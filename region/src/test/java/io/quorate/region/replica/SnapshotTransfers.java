@@ -24,7 +24,7 @@ public final class SnapshotTransfers {
   /** Creates a replica from the snapshot on a store that has none of its region. */
   public static RegionStore fill(TestStore to, RangeSnapshot pinned) throws Exception {
     RegionDescriptor region = SnapshotInstaller.descriptor(pinned.description());
-    to.store().note(region.id(), region.peers().get(0).replica(), ReplicaRecord.State.EMPTY);
+    to.store().recordState(region.id(), region.peers().get(0).replica(), ReplicaRecord.State.EMPTY);
     return transfer(to, Optional.empty(), pinned);
   }
 

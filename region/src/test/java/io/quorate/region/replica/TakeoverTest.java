@@ -233,7 +233,7 @@ class TakeoverTest {
       try (RaftHost raft = raft(disk)) {
         make(disk, raft);
       }
-      disk.store().note(REGION, SELF.replica(), ReplicaRecord.State.DAMAGED);
+      disk.store().recordState(REGION, SELF.replica(), ReplicaRecord.State.CORRUPT);
       disk.reopen();
       Recorder recorder = new Recorder(new AtomicReference<>(), new AtomicInteger());
       try (RaftHost raft = raft(disk);

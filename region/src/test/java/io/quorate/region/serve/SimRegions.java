@@ -601,7 +601,7 @@ final class SimRegions {
       }
 
       @Override
-      public void say(StoreId to, byte[] bytes) {
+      public void sendMessage(StoreId to, byte[] bytes) {
         sendLater(
             (int) to.value(),
             delay -> scheduler.after(delay, () -> {

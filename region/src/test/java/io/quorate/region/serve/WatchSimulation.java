@@ -20,7 +20,7 @@ import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.storage.ChangeReader;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.FeatureLevels;
-import io.quorate.region.storage.NotedChange;
+import io.quorate.region.storage.IndexedChange;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
@@ -407,20 +407,20 @@ class WatchSimulation {
     private static void changeIndexAgreesWithData(RegionStore region) {
       KeyRange range = region.descriptor().range();
       ChangeRevision gcSafePoint = ChangeRevision.endOf(Math.max(0, region.gcSafePoint() - 1));
-      List<NotedChange> recorded = new ArrayList<>();
+      List<IndexedChange> recorded = new ArrayList<>();
       var changes = region.changeReader().changes(gcSafePoint, region.lastRevision());
       if (changes.isEmpty()) {
         return;
       }
       try (var scan = changes.get()) {
-        for (NotedChange change = scan.next(); change != null; change = scan.next()) {
+        for (IndexedChange change = scan.next(); change != null; change = scan.next()) {
           if (range.contains(change.key())) {
             recorded.add(change);
           }
         }
       }
-      ChangeReader.Sweep whole =
-          region.changeReader().sweep(range, gcSafePoint, region.lastRevision(), 1_000_000);
+      ChangeReader.FullScan whole =
+          region.changeReader().scanAll(range, gcSafePoint, region.lastRevision(), 1_000_000);
       assertThat(whole.all()).isTrue();
       assertThat(recorded).as("NotesAgreeWithData").isEqualTo(whole.changes());
     }

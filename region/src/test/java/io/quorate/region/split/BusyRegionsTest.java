@@ -39,7 +39,7 @@ class BusyRegionsTest {
     for (int check = 0; check < checks; check++) {
       for (int i = 0; i < requests; i++) {
         KeyRange range = KeyRange.single(key(keys.applyAsInt(sent++)));
-        int place = sample.note(bytes);
+        int place = sample.offer(bytes);
         if (place >= 0) {
           sample.keep(place, range);
         }

@@ -91,7 +91,7 @@ class BulkDeletionTest {
   void responseAboveTheLimitIsRefusedAtTheSameKey() {
     Bytes value = Bytes.wrap(new byte[1 << 20]);
     applyToBoth(
-        IntStream.rangeClosed(0, (int) (CommandExecution.MAX_ANSWER_BYTES / value.length()))
+        IntStream.rangeClosed(0, (int) (CommandExecution.MAX_RESPONSE_BYTES / value.length()))
             .mapToObj(i -> logged(Put.of(Bytes.utf8("k" + i), value), IdempotencyKey.NONE))
             .toList(),
         0);

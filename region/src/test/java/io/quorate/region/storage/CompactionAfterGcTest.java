@@ -10,7 +10,7 @@ import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
-import io.quorate.region.history.CleaningLimits;
+import io.quorate.region.history.GcLimits;
 import io.quorate.region.history.GcLoop;
 import io.quorate.region.history.GcReplica;
 import java.nio.file.Path;
@@ -44,12 +44,12 @@ class CompactionAfterGcTest {
     }
 
     @Override
-    public long floor() {
+    public long gcSafePoint() {
       return store.gcSafePoint();
     }
 
     @Override
-    public long lastStamp() {
+    public long lastRevision() {
       return store.lastRevision();
     }
 
@@ -69,7 +69,7 @@ class CompactionAfterGcTest {
     }
 
     @Override
-    public void advanceFloor(long to) {
+    public void advanceGcSafePoint(long to) {
       throw new AssertionError("a follower proposes nothing");
     }
 
@@ -84,8 +84,7 @@ class CompactionAfterGcTest {
     store = new TestStore(directory, SharedStoreConfig.defaults());
     region = store.create(1, KeyRange.ALL);
     store.store().counting().run(() -> true, () -> {});
-    loop =
-        new GcLoop(CleaningLimits.defaults(), () -> List.of(new Follower(region)), compacted::add);
+    loop = new GcLoop(GcLimits.defaults(), () -> List.of(new Follower(region)), compacted::add);
     loop.start();
   }
 

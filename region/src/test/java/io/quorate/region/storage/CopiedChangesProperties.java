@@ -161,7 +161,7 @@ final class CopiedChangesProperties {
         .changeReader()
         .changes(ChangeRevision.endOf(after), region.lastRevision())
         .orElseThrow()) {
-      for (NotedChange change = scan.next(); change != null; change = scan.next()) {
+      for (IndexedChange change = scan.next(); change != null; change = scan.next()) {
         found.add(change.key() + "@" + change.revision());
       }
     }

@@ -66,7 +66,7 @@ class DirectInstallTest {
     pinned = RangeSnapshot.of(from.store(), REGION);
     expected = records(from);
     put(region, "k1", LONG);
-    to.store().note(REGION, REPLICA, ReplicaRecord.State.EMPTY);
+    to.store().recordState(REGION, REPLICA, ReplicaRecord.State.EMPTY);
   }
 
   @AfterEach

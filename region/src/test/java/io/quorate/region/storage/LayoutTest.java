@@ -17,7 +17,7 @@ import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
@@ -161,8 +161,8 @@ class LayoutTest {
     db.setPerfLevel(PerfLevel.ENABLE_COUNT);
     PerfContext reads = db.getPerfContext();
     reads.reset();
-    try (KeyWalk scan =
-        region.begin().walk(region.descriptor().range(), VersionSource.NEWEST, true)) {
+    try (KeyCursor scan =
+        region.begin().keyCursor(region.descriptor().range(), VersionSource.NEWEST, true)) {
       for (int key = 0; key < keys; key++) {
         assertThat(scan.next()).isTrue();
         assertThat(scan.version().value()).isEqualTo(put(key, LONG).value());

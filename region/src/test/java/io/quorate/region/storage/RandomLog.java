@@ -229,7 +229,7 @@ public final class RandomLog {
   private Command lease() {
     long id = leaseId();
     long grant = revision / 40;
-    LeaseRecord owned = state.leases().home(id);
+    LeaseRecord owned = state.leases().owned(id);
     long granted = owned == null ? 0 : owned.grantRevision();
     Bytes key = plain.key();
     return switch (random.nextInt(14)) {
@@ -237,7 +237,7 @@ public final class RandomLog {
       case 1 -> new LeaseOwnerCommand.Register(id, plain.range());
       case 2 ->
         new LeaseOwnerCommand.Checkpoint(
-            1, List.of(new LeaseOwnerCommand.Checkpoint.Note(id, granted, random.nextInt(5))));
+            1, List.of(new LeaseOwnerCommand.Checkpoint.Entry(id, granted, random.nextInt(5))));
       case 3 -> new LeaseOwnerCommand.Revoke(id, 0, random.nextInt(3));
       case 4 -> new LeaseOwnerCommand.Finish(id, granted);
       case 5 -> new LeaseKeyCommand.Close(key, id, grant - random.nextInt(2));

@@ -334,7 +334,7 @@ final class RegionSamples {
     command(
         "lease-checkpoint",
         new LeaseOwnerCommand.Checkpoint(
-            1, List.of(new LeaseOwnerCommand.Checkpoint.Note(2, 3, 4))));
+            1, List.of(new LeaseOwnerCommand.Checkpoint.Entry(2, 3, 4))));
     command("lease-register", new LeaseOwnerCommand.Register(1, RANGE));
     command("lease-finish", new LeaseOwnerCommand.Finish(1, 2));
     command("lease-attach", new LeaseKeyCommand.Attach(1, 2, RANGE, 3));
@@ -445,7 +445,8 @@ final class RegionSamples {
     for (String state : List.of("EMPTY", "INSTALLING", "HELD", "REMOVED", "DAMAGED", "MERGED")) {
       add(
           "replica-" + state,
-          new ReplicaRecord(7, ReplicaRecord.State.valueOf(state), SPANS),
+          new ReplicaRecord(
+              7, ReplicaRecord.State.valueOf(state.replace("DAMAGED", "CORRUPT")), SPANS),
           ReplicaRecord::encode,
           ReplicaRecord::decode);
     }

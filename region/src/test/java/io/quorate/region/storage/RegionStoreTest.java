@@ -81,7 +81,7 @@ final class RegionStoreTest {
     overwrite("data", VersionKey.encode(Keyspace.USER, KEY, 5, 0, false), 12);
     region = store.store().open(new RegionId(7));
     assertThatThrownBy(
-            () -> region.indexedVersion(new NotedChange(new ChangeRevision(5, 0), KEY, false)))
+            () -> region.indexedVersion(new IndexedChange(new ChangeRevision(5, 0), KEY, false)))
         .isInstanceOf(CorruptDataException.class)
         .hasMessage("corrupt version record of key k: checksum mismatch");
     overwrite("heads", HeadIndex.storageKey(KEY), 2);
@@ -219,7 +219,7 @@ final class RegionStoreTest {
     assertThat(region.newest(KEY).modRevision())
         .as("the cache knows nothing of it")
         .isEqualTo(5);
-    NotedChange recorded = new NotedChange(new ChangeRevision(9, 0), KEY, false);
+    IndexedChange recorded = new IndexedChange(new ChangeRevision(9, 0), KEY, false);
     assertThat(region.indexedVersion(recorded).modRevision()).isEqualTo(9);
     assertThat(region.indexedVersion(recorded).value()).isEqualTo(Bytes.utf8("new"));
   }

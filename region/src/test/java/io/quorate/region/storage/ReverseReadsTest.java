@@ -77,7 +77,7 @@ class ReverseReadsTest {
     try (TestStore store = new TestStore(directory, CONFIG)) {
       RegionStore region = store.create(1, KeyRange.prefix(utf8("k")));
       Bytes large = Bytes.wrap(new byte[1 << 20]);
-      long keys = CommandExecution.MAX_ANSWER_BYTES / large.length();
+      long keys = CommandExecution.MAX_RESPONSE_BYTES / large.length();
       for (int i = 0; i < keys; i++) {
         Entries.apply(
             region,

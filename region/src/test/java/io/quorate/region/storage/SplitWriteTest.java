@@ -215,7 +215,7 @@ final class SplitWriteTest {
   @Test
   void splitFillsTheEmptyReplicaThatItNames() {
     log.here = true;
-    store.store().note(CHILD, 81, ReplicaRecord.State.EMPTY);
+    store.store().recordState(CHILD, 81, ReplicaRecord.State.EMPTY);
 
     assertThat(applySplit().newest(LOW).modRevision()).isEqualTo(5);
     assertThat(store.store().replica(CHILD))
@@ -224,7 +224,7 @@ final class SplitWriteTest {
 
   @Test
   void splitLeavesALaterReplicaEmpty() {
-    store.store().note(CHILD, 82, ReplicaRecord.State.EMPTY);
+    store.store().recordState(CHILD, 82, ReplicaRecord.State.EMPTY);
 
     assertThat(parent.changes().split(4, 2, split(), log).born()).isEmpty();
     assertThat(store.store().replica(CHILD))

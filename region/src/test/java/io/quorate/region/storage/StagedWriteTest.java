@@ -116,13 +116,13 @@ class StagedWriteTest {
 
   /** Returns the number of entries in the change index, and checks that each has its version. */
   private static int checkedChanges(TestStore disk) {
-    List<NotedChange> versions = new VersionScan(
+    List<IndexedChange> versions = new VersionScan(
             disk.store(), KeyRange.ALL, ChangeRevision.endOf(0), Integer.MAX_VALUE)
         .step(Integer.MAX_VALUE);
     int changes = 0;
     try (ChangeScan index =
         ChangeScan.of(disk.store(), ID, ChangeRevision.endOf(0), Integer.MAX_VALUE)) {
-      for (NotedChange change; (change = index.next()) != null; changes++) {
+      for (IndexedChange change; (change = index.next()) != null; changes++) {
         assertThat(change).isIn(versions);
       }
     }

@@ -360,10 +360,10 @@ class WholeRangesTest {
     assertThat(collectAt(revision)).isEqualTo(100);
     assertThat(region
             .changeReader()
-            .sweep(KeyRange.ALL, ChangeRevision.endOf(0), revision, 200)
+            .scanAll(KeyRange.ALL, ChangeRevision.endOf(0), revision, 200)
             .changes())
         .hasSize(100)
-        .allMatch(NotedChange::delete);
+        .allMatch(IndexedChange::delete);
   }
 
   @Test

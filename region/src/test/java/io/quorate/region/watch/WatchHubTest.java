@@ -688,7 +688,7 @@ class WatchHubTest {
     assertThat(reported(1)).isEqualTo(expected);
     assertThat(fullScans()).isEqualTo(1);
     assertThat(observed.stream().takeWhile(response -> response.getEventsCount() == 0))
-        .hasSize(600 / SMALL.sweepChanges());
+        .hasSize(600 / SMALL.fullScanChanges());
   }
 
   @Test

@@ -141,6 +141,6 @@ public final class LeaseReaper {
     LeasePeers peers = store.peers(keys.namespace());
     return store.featureLevel() >= Protocol.CLOSED_LEASES
         ? peers.revoke(grant.id(), grant.revision(), ranges, timeout)
-        : peers.strip(grant.id(), grant.revision(), ranges, timeout);
+        : peers.deleteLeasedKeys(grant.id(), grant.revision(), ranges, timeout);
   }
 }

@@ -125,7 +125,7 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
           (found, failure) -> {
             if (failure == null) {
               done.complete(found.map(known -> new Registered(
-                  known.grantRevision(), known.homeRevision(), stored.apply(known.range()))));
+                  known.grantRevision(), known.ownerRevision(), stored.apply(known.range()))));
             } else {
               done.completeExceptionally(failure);
             }

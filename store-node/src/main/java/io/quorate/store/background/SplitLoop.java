@@ -350,7 +350,7 @@ public final class SplitLoop implements AutoCloseable {
           now.epoch());
       return List.of();
     }
-    return await(placement.askSplit(now, keys.size()), "ids for region " + now.id())
+    return await(placement.requestSplit(now, keys.size()), "ids for region " + now.id())
         .flatMap(ids -> {
           engine.splitPreparation().prepare(now, config.timeout());
           LOG.info(

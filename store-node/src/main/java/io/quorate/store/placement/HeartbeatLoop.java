@@ -17,7 +17,7 @@ import io.quorate.proto.StoreStats;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.storage.DiskUse;
 import io.quorate.region.engine.StoreEngine;
-import io.quorate.region.history.CleaningProgress;
+import io.quorate.region.history.GcProgress;
 import io.quorate.region.membership.ReplicaHealth;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
@@ -199,7 +199,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   @Override
-  public void answered(HeartbeatResponse response) {
+  public void onResponse(HeartbeatResponse response) {
     addresses.learn(response.getStoresList());
     clock.onHeartbeat(response.getClockMs());
     if (response.getError().getCode() == PlacementError.Code.OK) {
@@ -292,7 +292,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       });
     }
     heartbeat.setStore(stats(led.size(), held));
-    engine.damaged().entrySet().stream()
+    engine.corruptReplicas().entrySet().stream()
         .limit(REGIONS_PER_HEARTBEAT)
         .forEach(corrupt -> heartbeat.addDamaged(DamagedReplica.newBuilder()
             .setRegionId(corrupt.getKey().value())
@@ -443,12 +443,12 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     removedReplicaTracker
         .next(held.keySet(), REGIONS_PER_HEARTBEAT)
         .forEach(region -> stats.addTombstones(region.value()));
-    CleaningProgress history = engine.history().progress();
+    GcProgress history = engine.history().progress();
     stats.setHistory(StoreHistory.newBuilder()
         .setSettled(history.settled())
         .setBehind(history.behind())
         .setUncleaned(history.uncleaned())
-        .setSmallestFloor(history.smallestFloor())
+        .setSmallestFloor(history.lowestGcSafePoint())
         .setSmallestRegion(history.smallestRegion())
         .setRemoved(history.removed()));
     stats

@@ -11,7 +11,7 @@ import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionError.Misdirected;
@@ -108,7 +108,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
    */
   private long unwritten;
   /** Set while the client does not read. Accessed only by {@link #drain}. */
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   /** Whether the transport has had its turn to write the {@link #unwritten} responses. */
   private volatile boolean flushed;
@@ -137,7 +137,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.limits = limits;
     this.requests = memory.pool(Part.REGION_REQUESTS);
     this.namespaceMemory = memory;
-    this.memory = memory.pool(Part.REGION_ANSWERS);
+    this.memory = memory.pool(Part.REGION_RESPONSES);
     this.wait = memory.maxWait();
     this.counters = counters;
     this.storeIsBusy = storeIsBusy;
@@ -388,7 +388,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       }
     } else if (unread == null && unwritten > 0) {
       if (flushed) {
-        unread = UnreadAnswerTimeout.start(unwritten, wait, memory::isContended, disconnect);
+        unread = UnreadResponseTimeout.start(unwritten, wait, memory::isContended, disconnect);
       } else {
         drainAfterFlush();
       }

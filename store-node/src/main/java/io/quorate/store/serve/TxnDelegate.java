@@ -1,11 +1,11 @@
 package io.quorate.store.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.quorate.client.AnswerMemory;
 import io.quorate.client.Authorization;
 import io.quorate.client.Compare;
 import io.quorate.client.InlineClient;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnBuilder;
 import io.quorate.client.TxnOp;
@@ -87,7 +87,7 @@ record TxnDelegate(InlineClient client, MemoryPool memory) {
   }
 
   /** The memory of one transaction. Reads may still arrive after it has failed. Thread-safe. */
-  private final class Reads implements AnswerMemory {
+  private final class Reads implements RequestContext {
     @GuardedBy("this")
     private long reserved;
 

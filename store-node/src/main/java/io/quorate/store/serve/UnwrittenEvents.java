@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.Futures;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
-import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.memory.UnreadResponseTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +29,7 @@ final class UnwrittenEvents {
   private long bytes;
 
   @GuardedBy("this")
-  private @Nullable UnreadAnswerTimeout unread;
+  private @Nullable UnreadResponseTimeout unread;
 
   @GuardedBy("this")
   private boolean closed;
@@ -79,7 +79,7 @@ final class UnwrittenEvents {
       bytes += messageBytes;
       pool.add(messageBytes);
       if (unread == null) {
-        unread = UnreadAnswerTimeout.start(messageBytes, maxWait, pool::isContended, disconnect);
+        unread = UnreadResponseTimeout.start(messageBytes, maxWait, pool::isContended, disconnect);
       }
     }
     releaseIfWritten();

@@ -3,7 +3,7 @@ package io.quorate.datamove.model;
 import static io.quorate.datamove.model.ModelCluster.oneOf;
 
 import io.quorate.region.engine.StoreEngineConfig;
-import io.quorate.region.history.CleaningLimits;
+import io.quorate.region.history.GcLimits;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.storage.LayoutLimits;
 import io.quorate.region.watch.WatchLimits;
@@ -32,11 +32,11 @@ final class EngineLimits {
             .withApplyBytes(oneOf(random, 0, 600, 16 << 10, 8 << 20)),
         usual.tick(),
         usual.moves(),
-        new CleaningLimits(
+        new GcLimits(
             100_000,
             oneOf(random, 3, 50, 4_096),
             200,
-            usual.cleaning().tick(),
+            usual.gcLimits().tick(),
             oneOf(random, 50, 50_000)),
         usual.merges(),
         usual.leases(),
@@ -71,7 +71,7 @@ final class EngineLimits {
         /* tailBytes= */ oneOf(random, 0, 1 << 20),
         /* sliceBytes= */ oneOf(random, 2 << 10, 128 << 10),
         /* sliceChanges= */ oneOf(random, 3, 8_192),
-        /* sweepChanges= */ oneOf(random, 40, 16_384),
+        /* fullScanChanges= */ oneOf(random, 40, 16_384),
         usual.watches(),
         usual.threads());
   }

@@ -377,7 +377,7 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
         .setWhy(operator.why())
         .setState(OperatorStatus.State.valueOf(progress.state().name()))
         .setStep(progress.step())
-        .setNote(progress.note())
+        .setNote(progress.detail())
         .setAgeMs(TimeUnit.NANOSECONDS.toMillis(schedules.nowNanos() - progress.startedNanos()))
         .setTookMs(
             ended

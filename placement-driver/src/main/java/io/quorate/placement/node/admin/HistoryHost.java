@@ -168,7 +168,7 @@ public final class HistoryHost {
   private static PlacementRecord record(RetentionTracker.Due due) {
     if (due instanceof RetentionTracker.Compaction compaction) {
       return new Compact(compaction.to(), 0);
-    } else if (due instanceof RetentionTracker.Note sample) {
+    } else if (due instanceof RetentionTracker.RecordSample sample) {
       return new RecordRevisionTime(sample.sample());
     }
     RetentionTracker.Expired over = (RetentionTracker.Expired) due;

@@ -204,7 +204,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     ShowHistoryResponse.Builder response = ShowHistoryResponse.newBuilder()
         .setCompacted(image.marks().compacted())
         .setUsersMayCompact(group.settings().current().usersMayCompact())
-        .setFloor(image.floor())
+        .setFloor(image.gcSafePoint())
         .setCopy(group.image().namespaces().table().copy(namespace))
         .setRevision(revision.getAsLong())
         .setRetentionMode(retention.modeName())

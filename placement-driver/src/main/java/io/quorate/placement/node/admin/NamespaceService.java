@@ -97,7 +97,7 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
           .map(info -> info.getId() == NamespaceKeys.DEFAULT
               ? info.toBuilder()
                   .setCompacted(image.marks().compacted())
-                  .setGcSafePoint(image.floor())
+                  .setGcSafePoint(image.gcSafePoint())
                   .build()
               : info)
           .toList();

@@ -165,12 +165,12 @@ public final class ScheduleHost implements PlacementCommandSource {
   }
 
   @Override
-  public synchronized List<PlacementCommand> heard(StoreId from, RegionInfo region) {
+  public synchronized List<PlacementCommand> onReport(StoreId from, RegionInfo region) {
     if (operatorController == null) {
       return List.of();
     }
     return operatorController
-        .heard(region, nanoTime.getAsLong())
+        .onReport(region, nanoTime.getAsLong())
         .filter(dispatch -> dispatch.store().equals(from))
         .map(dispatch -> List.of(dispatch.order()))
         .orElse(List.of());
@@ -259,7 +259,7 @@ public final class ScheduleHost implements PlacementCommandSource {
    * no decision.
    */
   Optional<ClusterView> view() {
-    Optional<ClusterInfo> clusterInfo = registry().heard();
+    Optional<ClusterInfo> clusterInfo = registry().reported();
     if (clusterInfo.isEmpty() || !group.image().isBootstrapped()) {
       return Optional.empty();
     }
@@ -287,7 +287,7 @@ public final class ScheduleHost implements PlacementCommandSource {
     return Optional.of(history
         .forecast(newStores.lift(
             ClusterView.of(stores, cluster.regions(), busy, now, number), scheduleConfig()))
-        .withDamaged(cluster.damaged())
+        .withCorruptReplicas(cluster.corruptReplicas())
         .withSplitThresholds(splits)
         .withZones(scheduleConfig()
             .preferredZones()
@@ -329,11 +329,11 @@ public final class ScheduleHost implements PlacementCommandSource {
    * replicas as lost and their stores as empty.
    */
   private boolean isReady(ClusterView view) {
-    if (planning || view.heardShare() >= MIN_REPORTED_SHARE) {
+    if (planning || view.reportedShare() >= MIN_REPORTED_SHARE) {
       return true;
     }
     return registry()
-        .heard()
+        .reported()
         .filter(clusterInfo -> clusterInfo.nowNanos() - clusterInfo.sinceNanos()
             >= scheduleConfig().nanos(Setting.SCHEDULE_COLLECT_TIME))
         .isPresent();
@@ -401,7 +401,7 @@ public final class ScheduleHost implements PlacementCommandSource {
         return refusal;
       }
       LOG.info("operator started: {}", operator);
-      first = operatorController.heard(now.get(), at);
+      first = operatorController.onReport(now.get(), at);
     }
     first.ifPresent(dispatch -> registry().order(dispatch.store(), List.of(dispatch.order())));
     return Optional.empty();

@@ -133,7 +133,7 @@ public record PlacementGroup(
         .stores()
         .flatMap(stores -> new CapacityRule(
                 stores,
-                () -> registry.heard().map(ClusterInfo::regions).orElse(List.of()),
+                () -> registry.reported().map(ClusterInfo::regions).orElse(List.of()),
                 settings.current().schedule())
             .advice());
   }

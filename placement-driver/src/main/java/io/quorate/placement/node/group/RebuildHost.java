@@ -141,7 +141,7 @@ public final class RebuildHost {
    * leader or no store has joined.
    */
   public synchronized Optional<RebuildPlan> plan(RegistryHost registry) {
-    Optional<ClusterInfo> clusterInfo = registry.heard();
+    Optional<ClusterInfo> clusterInfo = registry.reported();
     if (clusterInfo.isEmpty() || clusterId == 0) {
       return Optional.empty();
     }
@@ -150,7 +150,7 @@ public final class RebuildHost {
         .toList();
     List<RegionDescriptor> regions =
         clusterInfo.get().regions().stream().map(RegionInfo::descriptor).toList();
-    return Optional.of(RebuildPlan.of(new RebuildPlan.Told(
+    return Optional.of(RebuildPlan.of(new RebuildPlan.Reports(
         clusterId,
         stores.values(),
         regions,
@@ -161,7 +161,7 @@ public final class RebuildHost {
 
   /** Returns the stores that joined and have not reported their regions yet. */
   public synchronized List<StoreId> silent(RegistryHost registry) {
-    return registry.heard().stream()
+    return registry.reported().stream()
         .flatMap(clusterInfo -> clusterInfo.stores().stream())
         .filter(store -> store.stats().isEmpty())
         .map(store -> store.store().id())

@@ -119,7 +119,7 @@ final class RebuildService {
         .map(StoreStatus::getStats)
         .toList();
     List<KeyRange> ranges = new ArrayList<>(recovery.leaderless().ranges());
-    Optional<ClusterInfo> led = group.registry().heard();
+    Optional<ClusterInfo> led = group.registry().reported();
     if (led.isEmpty()) {
       refuse(out, group.notLeader());
       return;

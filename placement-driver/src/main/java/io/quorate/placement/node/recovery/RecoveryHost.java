@@ -157,7 +157,7 @@ public final class RecoveryHost {
    *     heartbeats
    */
   Optional<View> view(Set<StoreId> lost) {
-    Optional<ClusterInfo> cluster = group.registry().heard();
+    Optional<ClusterInfo> cluster = group.registry().reported();
     synchronized (this) {
       wantedUntil = nanoTime.getAsLong() + INTEREST_NANOS;
       suspected = lost;
@@ -207,7 +207,7 @@ public final class RecoveryHost {
   }
 
   private ElectionDiagnostics diagnose(RegionId region) {
-    Set<StoreId> up = group.registry().heard().stream()
+    Set<StoreId> up = group.registry().reported().stream()
         .flatMap(cluster -> cluster.stores().stream())
         .filter(store -> store.liveness() == StoreDescriptor.State.UP)
         .map(store -> store.store().id())
@@ -389,7 +389,7 @@ public final class RecoveryHost {
       roundAt = now;
       named = wanted ? suspected : Set.of();
     }
-    group.registry().heard().ifPresent(clusterInfo -> {
+    group.registry().reported().ifPresent(clusterInfo -> {
       Map<StoreId, List<PlacementCommand>> orders = queries(allLost(clusterInfo, named));
       if (!givenUp.isEmpty()) {
         view(clusterInfo, givenUp).regions().forEach(region -> addOrder(region, orders));

@@ -179,7 +179,7 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
         .setRegion(Wire.region(region.region()))
         .setState(io.quorate.proto.StuckRegion.State.valueOf(region.state().name()))
         .setWritesMayBeLost(region.writesMayBeLost())
-        .setNote(region.note());
+        .setNote(region.detail());
     region.survivors().forEach(survivor -> wire.addSurvivors(toWire(survivor)));
     return wire.build();
   }

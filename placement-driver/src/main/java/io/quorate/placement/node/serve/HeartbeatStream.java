@@ -69,7 +69,7 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
           new StoreId(request.getEnvelope().getFromStore()), request.getReportsList());
       levels.onHeartbeat(request.getEnvelope());
       store = request.getEnvelope().getFromStore();
-      registry.beat(this, request);
+      registry.onHeartbeat(this, request);
       health.onHeartbeat(store);
       if (request.getStore().getStopping() && !stopping) {
         stopping = true;

@@ -128,12 +128,12 @@ final class RegistrationHost {
     };
   }
 
-  private static Function<StoreId, AddressClaim.Heard> heartbeatState(List<StoreStatus> stores) {
-    Map<StoreId, AddressClaim.Heard> byId = new HashMap<>();
+  private static Function<StoreId, AddressClaim.Contact> heartbeatState(List<StoreStatus> stores) {
+    Map<StoreId, AddressClaim.Contact> byId = new HashMap<>();
     stores.forEach(status -> byId.put(
         new StoreId(status.getStore().getStoreId()),
-        new AddressClaim.Heard(status.hasStats(), Duration.ofMillis(status.getSilenceMs()))));
+        new AddressClaim.Contact(status.hasStats(), Duration.ofMillis(status.getSilenceMs()))));
     // Treat a store that was registered after the list was created as just seen.
-    return id -> byId.getOrDefault(id, new AddressClaim.Heard(false, Duration.ZERO));
+    return id -> byId.getOrDefault(id, new AddressClaim.Contact(false, Duration.ZERO));
   }
 }

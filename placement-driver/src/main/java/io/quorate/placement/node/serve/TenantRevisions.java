@@ -27,7 +27,7 @@ final class TenantRevisions {
 
   TenantRevisions(OracleLimits limits) {
     // A client's message has up to two requests, and a share of four places holds them.
-    this.places = new TenantShares(Math.max(4, limits.waitingAsksMax() / QUEUE_PARTS));
+    this.places = new TenantShares(Math.max(4, limits.waitingRequestsMax() / QUEUE_PARTS));
   }
 
   /**

@@ -2,7 +2,7 @@ package io.quorate.raft.host.election;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.proto.RaftMessage;
-import io.quorate.raft.transport.Inbound.Answers;
+import io.quorate.raft.transport.Inbound.Responder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 public final class PendingVotes {
   /** Receives a request when its replica exists. */
   public interface Receiver {
-    void request(long fromStore, RaftMessage message, Answers responder);
+    void request(long fromStore, RaftMessage message, Responder responder);
   }
 
-  private record Early(long fromStore, RaftMessage message, Answers responder, long since) {}
+  private record Early(long fromStore, RaftMessage message, Responder responder, long since) {}
 
   private final int most;
   private final long timeoutNanos;
@@ -39,7 +39,7 @@ public final class PendingVotes {
 
   /** Keeps a request. Returns false if the limit is reached. */
   public synchronized boolean keep(
-      long fromStore, RaftMessage message, Answers responder, long now) {
+      long fromStore, RaftMessage message, Responder responder, long now) {
     if (kept.size() >= most) {
       return false;
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * leader of a later term existed when the reads arrived. Such a leader would need a vote from one
  * of these voters, and the voter had not given it yet. A vote counts from before it becomes
  * durable, and therefore from before any other replica knows it
- * ({@link io.quorate.raft.storage.SharedMetaStorage#promisedTerm}). So everything that was
+ * ({@link io.quorate.raft.storage.SharedMetaStorage#highestStoredTerm}). So everything that was
  * committed when the reads arrived was committed in T or earlier. Entries committed before T are in
  * this leader's log before its own first entry (Leader Completeness, Raft paper, 5.4.3). That entry
  * is committed and applied, since the replica would not be {@code leading} otherwise. Entries

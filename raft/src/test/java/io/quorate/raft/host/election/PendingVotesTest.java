@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
-import io.quorate.raft.transport.Inbound.Answers;
+import io.quorate.raft.transport.Inbound.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,9 +22,9 @@ class PendingVotesTest {
 
   private final List<Long> expired = new ArrayList<>();
 
-  private final Answers responder = new Answers() {
+  private final Responder responder = new Responder() {
     @Override
-    public void answer(long callId, Message response) {
+    public void respond(long callId, Message response) {
       received.add("answered " + callId);
     }
 
@@ -34,7 +34,7 @@ class PendingVotesTest {
     }
 
     @Override
-    public void pulses(List<RaftHeartbeatResponse> responses) {
+    public void onHeartbeats(List<RaftHeartbeatResponse> responses) {
       throw new AssertionError("nobody pulses");
     }
   };

@@ -53,10 +53,10 @@ public final class LeaseCodec {
   private static LeaseOwnerCommand.Checkpoint readCheckpoint(ByteReader in) {
     long term = in.takeVarint();
     int count = in.takeCount();
-    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>(count);
+    List<LeaseOwnerCommand.Checkpoint.Entry> checkpoints = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       checkpoints.add(
-          new LeaseOwnerCommand.Checkpoint.Note(in.takeLong(), in.takeVarint(), in.takeVarint()));
+          new LeaseOwnerCommand.Checkpoint.Entry(in.takeLong(), in.takeVarint(), in.takeVarint()));
     }
     return new LeaseOwnerCommand.Checkpoint(term, checkpoints);
   }

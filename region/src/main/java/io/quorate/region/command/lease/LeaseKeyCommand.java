@@ -28,10 +28,10 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
    *
    * @param grantRevision grant revision of the lease
    * @param range range that the owner region has recorded
-   * @param homeRevision revision of that record. At or below the GC safe point the registration is
+   * @param ownerRevision revision of that record. At or below the GC safe point the registration is
    *     refused, since this region may already have deleted the end record of the lease
    */
-  record Attach(long id, long grantRevision, KeyRange range, long homeRevision)
+  record Attach(long id, long grantRevision, KeyRange range, long ownerRevision)
       implements LeaseKeyCommand {
     @Override
     public int featureLevel() {
@@ -50,7 +50,7 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
 
     @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
-      if (homeRevision <= view.gcSafePoint()) {
+      if (ownerRevision <= view.gcSafePoint()) {
         return ApplyResult.refused(
             Refusal.invalid("quorate: the lease registration has expired; retry"));
       }
@@ -83,7 +83,7 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
           .putVarint(grantRevision)
           .putBytes(range.start())
           .putBytes(range.end())
-          .putVarint(homeRevision);
+          .putVarint(ownerRevision);
     }
   }
 
@@ -127,7 +127,7 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
         return new ApplyResult(List.of(), done);
       }
       // A transaction that has locked a put under the lease must end first.
-      return LockConflicts.ofStrip(view.locks(), region, id, List.of())
+      return LockConflicts.ofLeaseDeletion(view.locks(), region, id, List.of())
           .map(ApplyResult::refused)
           .orElseGet(() -> new ApplyResult(
               List.of(),
@@ -186,7 +186,8 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
       LeasedKeys keys = new LeasedKeys(view, id, applyPosition.revision());
       view.leases().visitKeys(id, region, keys::add);
       if (!view.locks().isEmpty()) {
-        Optional<Refusal> locked = LockConflicts.ofStrip(view.locks(), region, id, keys.locked());
+        Optional<Refusal> locked =
+            LockConflicts.ofLeaseDeletion(view.locks(), region, id, keys.locked());
         if (locked.isPresent()) {
           return ApplyResult.refused(locked.get());
         }

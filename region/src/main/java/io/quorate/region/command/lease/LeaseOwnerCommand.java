@@ -56,7 +56,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
-      if (view.leases().home(id) != null) {
+      if (view.leases().owned(id) != null) {
         return ApplyResult.refused(Refusal.LEASE_EXISTS);
       }
       return changed(
@@ -92,7 +92,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
-      LeaseRecord lease = view.leases().home(id);
+      LeaseRecord lease = view.leases().owned(id);
       if (lease == null || (grantRevision != 0 && lease.grantRevision() != grantRevision)) {
         return ApplyResult.refused(Refusal.LEASE_NOT_FOUND);
       }
@@ -106,7 +106,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
       if (lease.ranges().isEmpty()) {
         return new ApplyResult(
             List.of(),
-            List.of(new LeaseChange.Home(id, null)),
+            List.of(new LeaseChange.Owned(id, null)),
             done(lease, applyPosition, KeyRanges.NONE));
       }
       return changed(lease.ended(), applyPosition, lease.ranges());
@@ -123,18 +123,18 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    * Also removes such checkpoints, before a keep-alive that contradicts them is acknowledged.
    *
    * @param term term of the leader that measured the time; in another term the entry has no effect
-   * @param notes checkpoints; those of leases outside the region are ignored
+   * @param entries checkpoints; those of leases outside the region are ignored
    */
-  record Checkpoint(long term, List<Note> notes) implements LeaseOwnerCommand {
+  record Checkpoint(long term, List<Entry> entries) implements LeaseOwnerCommand {
     /**
      * Checkpoint of one lease.
      *
      * @param remaining remaining seconds, rounded up; 0 removes the checkpoint
      */
-    public record Note(long id, long grantRevision, long remaining) {}
+    public record Entry(long id, long grantRevision, long remaining) {}
 
     public Checkpoint {
-      notes = List.copyOf(notes);
+      entries = List.copyOf(entries);
     }
 
     @Override
@@ -149,7 +149,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     @Override
     public int weight() {
-      return 32 + 24 * notes.size();
+      return 32 + 24 * entries.size();
     }
 
     @Override
@@ -159,16 +159,16 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
             Refusal.invalid("quorate: the remaining TTL was reported by a former leader"));
       }
       List<LeaseChange> changes = new ArrayList<>();
-      for (Note checkpoint : notes) {
+      for (Entry checkpoint : entries) {
         LeaseRecord lease = LeaseRecord.isOwnedBy(view.descriptor().range(), checkpoint.id())
-            ? view.leases().home(checkpoint.id())
+            ? view.leases().owned(checkpoint.id())
             : null;
         if (lease != null
             && !lease.revoking()
             && lease.grantRevision() == checkpoint.grantRevision()
             && lease.remaining() != checkpoint.remaining()) {
           changes.add(
-              new LeaseChange.Home(checkpoint.id(), lease.withRemaining(checkpoint.remaining())));
+              new LeaseChange.Owned(checkpoint.id(), lease.withRemaining(checkpoint.remaining())));
         }
       }
       return new ApplyResult(
@@ -181,8 +181,8 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     @Override
     public void write(ByteWriter out) {
-      out.putByte(LeaseCodec.CHECKPOINT).putVarint(term).putVarint(notes.size());
-      notes.forEach(checkpoint -> out.putLong(checkpoint.id())
+      out.putByte(LeaseCodec.CHECKPOINT).putVarint(term).putVarint(entries.size());
+      entries.forEach(checkpoint -> out.putLong(checkpoint.id())
           .putVarint(checkpoint.grantRevision())
           .putVarint(checkpoint.remaining()));
     }
@@ -207,7 +207,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
-      LeaseRecord lease = view.leases().home(id);
+      LeaseRecord lease = view.leases().owned(id);
       if (lease == null || lease.revoking()) {
         return ApplyResult.refused(Refusal.LEASE_NOT_FOUND);
       }
@@ -242,11 +242,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
-      LeaseRecord lease = view.leases().home(id);
+      LeaseRecord lease = view.leases().owned(id);
       boolean drops = lease != null && lease.revoking() && lease.grantRevision() == grantRevision;
       return new ApplyResult(
           List.of(),
-          drops ? List.of(new LeaseChange.Home(id, null)) : List.of(),
+          drops ? List.of(new LeaseChange.Owned(id, null)) : List.of(),
           new Outcome.Done(
               applyPosition.revision(),
               new Result.Leased(id, 0, grantRevision, List.of(), 0, false)));
@@ -262,7 +262,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
       LeaseRecord now, ApplyPosition applyPosition, KeyRanges reported) {
     return new ApplyResult(
         List.of(),
-        List.of(new LeaseChange.Home(now.id(), now)),
+        List.of(new LeaseChange.Owned(now.id(), now)),
         done(now, applyPosition, reported));
   }
 

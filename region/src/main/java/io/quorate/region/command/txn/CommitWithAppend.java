@@ -35,7 +35,7 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
   }
 
   @Override
-  public boolean isStamped() {
+  public boolean needsRevision() {
     return true;
   }
 

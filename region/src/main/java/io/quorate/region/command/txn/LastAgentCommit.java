@@ -69,7 +69,7 @@ public record LastAgentCommit(
   }
 
   @Override
-  public boolean isStamped() {
+  public boolean needsRevision() {
     return true;
   }
 

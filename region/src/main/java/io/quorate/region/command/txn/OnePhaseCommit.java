@@ -26,7 +26,7 @@ import java.util.function.ObjLongConsumer;
 public record OnePhaseCommit(TxnId txn, long start, ReadWriteSet what)
     implements TransactionCommand {
   @Override
-  public boolean isStamped() {
+  public boolean needsRevision() {
     return true;
   }
 

@@ -1,8 +1,8 @@
 package io.quorate.region.command.txn;
 
 import io.quorate.model.KeyRange;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.KeyVersion;
-import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
@@ -66,7 +66,8 @@ final class RangeLocks {
   static Step next(VersionSource state, WriteLock lock, long revision, int maxKeys) {
     List<KeyVersion> keys = new ArrayList<>();
     int bytes = 0;
-    try (KeyWalk scan = state.walk(lock.range(), VersionSource.NEWEST, /* values= */ false)) {
+    try (KeyCursor scan =
+        state.keyCursor(lock.range(), VersionSource.NEWEST, /* values= */ false)) {
       while (scan.next()) {
         // Only live keys count: garbage collection may have removed tombstones on some replicas.
         if (scan.isLive()) {

@@ -145,7 +145,7 @@ public final class RegionContext {
    * calls are rejected.
    */
   public boolean ownsKeys(Call call) {
-    RegionStore.Shape epochState = store.epochState();
+    RegionStore.EpochState epochState = store.epochState();
     long requested = call.epochVersion();
     return !epochState.frozen()
         && (requested == epochState.descriptor().epoch().version()

@@ -23,7 +23,7 @@ public final class RegionErrorFactory {
   /** Maximum number of regions created by splits that are remembered to redirect late requests. */
   private static final int MAX_CHILDREN = 32;
 
-  private final Supplier<RegionStore.Shape> epochState;
+  private final Supplier<RegionStore.EpochState> epochState;
   private final Supplier<Optional<Peer>> leader;
 
   /** Regions that the latest splits created, with their descriptors at the split, newest first. */
@@ -33,7 +33,7 @@ public final class RegionErrorFactory {
   private volatile @Nullable RegionDescriptor mergedInto;
 
   public RegionErrorFactory(
-      Supplier<RegionStore.Shape> epochState, Supplier<Optional<Peer>> leader) {
+      Supplier<RegionStore.EpochState> epochState, Supplier<Optional<Peer>> leader) {
     this.epochState = epochState;
     this.leader = leader;
   }
@@ -90,7 +90,7 @@ public final class RegionErrorFactory {
       return new RegionError.EpochMismatch(
           List.of(partOf), "the region was merged into " + partOf.id());
     }
-    RegionStore.Shape here = epochState.get();
+    RegionStore.EpochState here = epochState.get();
     if (here.frozen()) {
       return busy("the region is being merged into its left neighbour");
     }

@@ -39,13 +39,13 @@ public final class LeaseExpiryTracker {
     /** The lease does not exist or is being revoked. */
     GONE,
     /** Nothing has changed. The caller must first propose a checkpoint, or the removal of one. */
-    TAKE_BACK_NOTE,
+    CLEAR_CHECKPOINT,
     /** Not renewed. The lease has expired, or a proposal about its checkpoint is in progress. */
     LATER
   }
 
   /** Proposals that are due: revocations and checkpoints. */
-  public record Step(List<LeaseRecord> expired, List<LeaseOwnerCommand.Checkpoint.Note> notes) {}
+  public record Step(List<LeaseRecord> expired, List<LeaseOwnerCommand.Checkpoint.Entry> entries) {}
 
   private enum State {
     LIVE,
@@ -262,7 +262,7 @@ public final class LeaseExpiryTracker {
     }
     if (entry.checkpointed) {
       entry.checkpointing = true;
-      return Renewal.TAKE_BACK_NOTE;
+      return Renewal.CLEAR_CHECKPOINT;
     }
     // The deadline has passed, although step() has not seen it yet.
     if (entry.deadline <= lowerBound(arrived)) {
@@ -286,7 +286,7 @@ public final class LeaseExpiryTracker {
    * without keep-alives. Less ends such a hold, and changes no other lease. {@link #held} completes
    * it.
    *
-   * @return {@link Renewal#TAKE_BACK_NOTE} if the checkpoint is to be proposed,
+   * @return {@link Renewal#CLEAR_CHECKPOINT} if the checkpoint is to be proposed,
    *     {@link Renewal#RENEWED} if there is nothing to change
    */
   public Renewal hold(long id, long seconds, long now) {
@@ -301,7 +301,7 @@ public final class LeaseExpiryTracker {
       return Renewal.RENEWED;
     }
     entry.checkpointing = true;
-    return Renewal.TAKE_BACK_NOTE;
+    return Renewal.CLEAR_CHECKPOINT;
   }
 
   /**
@@ -328,7 +328,7 @@ public final class LeaseExpiryTracker {
    *
    * @param done whether the checkpoint was removed; if false, the log may still contain it
    */
-  public void noteTakenBack(long id, long grantRevision, boolean done) {
+  public void onCheckpointCleared(long id, long grantRevision, boolean done) {
     Entry entry = find(id, grantRevision);
     if (entry != null) {
       entry.checkpointing = false;
@@ -341,7 +341,7 @@ public final class LeaseExpiryTracker {
    *
    * @param mayExist whether the log may contain the checkpoint
    */
-  public void noteEnded(long id, long grantRevision, boolean mayExist) {
+  public void onCheckpointEnded(long id, long grantRevision, boolean mayExist) {
     Entry entry = find(id, grantRevision);
     if (entry != null) {
       entry.checkpointing = false;
@@ -385,7 +385,7 @@ public final class LeaseExpiryTracker {
   public Step step(long now, int allowed) {
     long time = lowerBound(now);
     List<LeaseRecord> expired = new ArrayList<>();
-    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>();
+    List<LeaseOwnerCommand.Checkpoint.Entry> checkpoints = new ArrayList<>();
     while (!timers.isEmpty() && timers.element().at() <= time) {
       Entry entry = timers.element().entry();
       if (timers.element().isObsolete()) {
@@ -397,7 +397,7 @@ public final class LeaseExpiryTracker {
           ? !entry.proposed && entry.retryAt <= time
           : entry.state == State.LIVE && entry.deadline <= time;
       if ((ends && expired.size() >= allowed)
-          || (!ends && checkpoints.size() >= config.maxNotes())) {
+          || (!ends && checkpoints.size() >= config.maxCheckpointEntries())) {
         break;
       }
       timers.remove();
@@ -410,7 +410,7 @@ public final class LeaseExpiryTracker {
       if (entry.state == State.LIVE && entry.checkpointAt <= time) {
         if (!entry.checkpointing) {
           entry.checkpointing = true;
-          checkpoints.add(new LeaseOwnerCommand.Checkpoint.Note(
+          checkpoints.add(new LeaseOwnerCommand.Checkpoint.Entry(
               entry.lease.id(), entry.lease.grantRevision(), left(entry, time)));
         }
         entry.checkpointAt = nextCheckpoint(entry.lease, time);

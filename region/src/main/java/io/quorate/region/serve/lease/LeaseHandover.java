@@ -69,7 +69,7 @@ public final class LeaseHandover {
   /** Called on the leader after a split or a step of a merge. */
   public void onRangeChanged() {
     RegionStore store = context.store();
-    RegionStore.Shape epochState = store.epochState();
+    RegionStore.EpochState epochState = store.epochState();
     MergeState merge = store.mergeState();
     List<Remaining> before = leases.remainingTimes();
     leases.onRangeChanged();

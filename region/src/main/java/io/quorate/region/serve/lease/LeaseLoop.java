@@ -166,12 +166,12 @@ public final class LeaseLoop {
   }
 
   /** Called after the log has changed leases, in log order. */
-  public void onChanged(List<LeaseChange.Home> changes) {
+  public void onChanged(List<LeaseChange.Owned> changes) {
     LeaseExpiryTracker current = tracker;
     if (current == null) {
       return;
     }
-    for (LeaseChange.Home change : changes) {
+    for (LeaseChange.Owned change : changes) {
       // The ranges stay on disk, so that every lease takes the same memory.
       LeaseRecord now = change.now() == null ? null : change.now().withRanges(KeyRanges.NONE);
       if (now == null) {
@@ -267,12 +267,12 @@ public final class LeaseLoop {
             }
           });
     }
-    if (!step.notes().isEmpty()) {
-      commands.submit(new LeaseOwnerCommand.Checkpoint(term, step.notes()), response -> {
+    if (!step.entries().isEmpty()) {
+      commands.submit(new LeaseOwnerCommand.Checkpoint(term, step.entries()), response -> {
         boolean mayExist = !LeaseMessages.isRefused(response);
-        step.notes()
+        step.entries()
             .forEach(checkpoint ->
-                current.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
+                current.onCheckpointEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
       });
     }
     settle();
@@ -356,7 +356,7 @@ public final class LeaseLoop {
   /**
    * Answers a query about leases. The leadership must have been confirmed after the query arrived.
    */
-  public void answer(Call call) {
+  public void handle(Call call) {
     if (tracker == null) {
       call.fail(context.errors().notLeader());
     } else {

@@ -14,10 +14,10 @@ public interface LeaseOwnerClient {
    * Confirmation of a registration by the owner region.
    *
    * @param grantRevision grant revision of the lease
-   * @param homeRevision revision of the registration in the owner region
+   * @param ownerRevision revision of the registration in the owner region
    * @param range range in which a revocation will delete the keys of the lease
    */
-  record Registered(long grantRevision, long homeRevision, KeyRange range) {}
+  record Registered(long grantRevision, long ownerRevision, KeyRange range) {}
 
   /**
    * Requests that the owner region records the range, because keys may be put there under the

@@ -60,7 +60,7 @@ final class LeaseQueries {
       case LEASE_TIME_TO_LIVE -> {
         long id = message.getLeaseTimeToLive().getId();
         // Only the stored record has the ranges in which the keys of the lease are found.
-        LeaseRecord lease = tracker.lease(id) == null ? null : store.leases().home(id);
+        LeaseRecord lease = tracker.lease(id) == null ? null : store.leases().owned(id);
         response.setLeaseTimeToLive(
             LeaseMessages.timeToLive(lease, tracker.secondsLeft(id, context.now())));
       }
@@ -79,7 +79,7 @@ final class LeaseQueries {
   private LeaseKeepAliveResponse keepAlive(
       LeaseExpiryTracker tracker, LeaseKeepAliveRequest request) {
     LeaseKeepAliveResponse.Builder reply = LeaseKeepAliveResponse.newBuilder();
-    List<LeaseOwnerCommand.Checkpoint.Note> back = new ArrayList<>(0);
+    List<LeaseOwnerCommand.Checkpoint.Entry> back = new ArrayList<>(0);
     long now = context.now();
     for (int i = 0; i < request.getIdsCount(); i++) {
       long id = request.getIds(i);
@@ -90,20 +90,20 @@ final class LeaseQueries {
           SharedLeaseContext.Count.KEPT_ALIVE,
           renewal == LeaseExpiryTracker.Renewal.RENEWED ? 1 : 0);
       LeaseRecord lease = tracker.lease(id);
-      if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        back.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), 0));
+      if (renewal == LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT && lease != null) {
+        back.add(new LeaseOwnerCommand.Checkpoint.Entry(id, lease.grantRevision(), 0));
       }
       reply.addTtls(
           switch (renewal) {
             case RENEWED -> lease == null ? 0 : lease.ttl();
             case GONE -> 0;
-            case TAKE_BACK_NOTE, LATER -> -1;
+            case CLEAR_CHECKPOINT, LATER -> -1;
           });
     }
     if (!back.isEmpty()) {
       commands.submit(
           new LeaseOwnerCommand.Checkpoint(context.term(), back),
-          response -> back.forEach(checkpoint -> tracker.noteTakenBack(
+          response -> back.forEach(checkpoint -> tracker.onCheckpointCleared(
               checkpoint.id(), checkpoint.grantRevision(), response.hasLease())));
     }
     return reply.build();
@@ -122,34 +122,34 @@ final class LeaseQueries {
     long seconds = message.getRemaining();
     LeaseKeepAliveResponse.Builder response =
         LeaseKeepAliveResponse.newBuilder().setRemaining(seconds);
-    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>();
+    List<LeaseOwnerCommand.Checkpoint.Entry> checkpoints = new ArrayList<>();
     for (int i = 0; i < message.getIdsCount(); i++) {
       long id = message.getIds(i);
       LeaseExpiryTracker.Renewal renewal = namesAnotherGrant(tracker, message, i)
           ? LeaseExpiryTracker.Renewal.GONE
           : tracker.hold(id, seconds, context.now());
       LeaseRecord lease = tracker.lease(id);
-      if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        checkpoints.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), seconds));
+      if (renewal == LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT && lease != null) {
+        checkpoints.add(new LeaseOwnerCommand.Checkpoint.Entry(id, lease.grantRevision(), seconds));
       }
       response.addTtls(
           switch (renewal) {
-            case TAKE_BACK_NOTE -> seconds;
+            case CLEAR_CHECKPOINT -> seconds;
             case RENEWED -> Math.max(1, tracker.secondsLeft(id, context.now()));
             case GONE -> 0;
             case LATER -> -1;
           });
     }
     if (!context.ownsKeys(call)) {
-      checkpoints.forEach(
-          checkpoint -> tracker.noteEnded(checkpoint.id(), checkpoint.grantRevision(), false));
+      checkpoints.forEach(checkpoint ->
+          tracker.onCheckpointEnded(checkpoint.id(), checkpoint.grantRevision(), false));
       call.fail(context.errors().epochMismatch());
     } else if (checkpoints.isEmpty()) {
       call.respond(Response.newBuilder().setLeaseKeepAlive(response));
     } else {
       commands.submit(new LeaseOwnerCommand.Checkpoint(context.term(), checkpoints), outcome -> {
         if (outcome.hasLease()) {
-          for (LeaseOwnerCommand.Checkpoint.Note checkpoint : checkpoints) {
+          for (LeaseOwnerCommand.Checkpoint.Entry checkpoint : checkpoints) {
             if (!tracker.held(
                 checkpoint.id(), checkpoint.grantRevision(), seconds, context.now())) {
               response.setTtls(message.getIdsList().indexOf(checkpoint.id()), -1);
@@ -159,7 +159,7 @@ final class LeaseQueries {
         } else {
           boolean mayExist = !LeaseMessages.isRefused(outcome);
           checkpoints.forEach(checkpoint ->
-              tracker.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
+              tracker.onCheckpointEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
           call.fail(context.errors().unavailable("remaining time not recorded; retry"));
         }
         onTrackerChanged.run();

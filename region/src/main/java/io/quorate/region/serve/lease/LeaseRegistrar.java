@@ -153,7 +153,7 @@ public final class LeaseRegistrar {
     requested.put(lease, pending);
     RegionDescriptor region = context.descriptor();
     CompletableFuture<Optional<LeaseOwnerClient.Registered>> response =
-        shared.homes().register(lease, Borders.widen(region.range()));
+        shared.ownerClient().register(lease, Borders.widen(region.range()));
     Futures.onComplete(
         response,
         (registered, failure) -> context.post(() ->
@@ -179,7 +179,7 @@ public final class LeaseRegistrar {
       // Queue the registration before the writes that depend on it.
       commands.submit(
           new LeaseKeyCommand.Attach(
-              lease, owner.grantRevision(), owner.range(), owner.homeRevision()),
+              lease, owner.grantRevision(), owner.range(), owner.ownerRevision()),
           response -> {});
     }
     for (LeaseWrite waiting : reported) {

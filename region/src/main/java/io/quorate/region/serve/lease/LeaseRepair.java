@@ -1,5 +1,7 @@
 package io.quorate.region.serve.lease;
 
+import static org.awaitility.Awaitility.await;
+
 import io.quorate.api.Internal;
 import io.quorate.model.Borders;
 import io.quorate.model.Bytes;
@@ -216,11 +218,11 @@ public final class LeaseRepair {
 
   private CompletableFuture<Void> register(long lease) {
     return shared
-        .homes()
+        .ownerClient()
         .register(lease, Borders.widen(region.range()))
         .thenCompose(found -> found
             .map(owner -> propose(new LeaseKeyCommand.Attach(
-                lease, owner.grantRevision(), owner.range(), owner.homeRevision())))
+                lease, owner.grantRevision(), owner.range(), owner.ownerRevision())))
             .orElseGet(CompletableFuture::allOf));
   }
 

@@ -109,7 +109,7 @@ public final class SharedLeaseContext {
     return times;
   }
 
-  public LeaseOwnerClient homes() {
+  public LeaseOwnerClient ownerClient() {
     return ownerClient;
   }
 

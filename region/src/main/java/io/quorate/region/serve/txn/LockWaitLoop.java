@@ -257,7 +257,7 @@ public final class LockWaitLoop {
         LockQueue.NO_TRANSACTION,
         /* writes= */ false,
         0,
-        /* turn= */ false,
+        /* wantsPriority= */ false,
         until,
         new Parked(call, then)));
   }
@@ -271,7 +271,7 @@ public final class LockWaitLoop {
   }
 
   /** Handles a request to wait for a lock or to give up a turn. The response may be sent later. */
-  public void answer(Call call) {
+  public void handle(Call call) {
     LockWaitRequest request = call.request().message().getLockWait();
     KeyRange range = Wire.range(request.getRange());
     TxnId self = request.getTxnId().isEmpty()
@@ -302,7 +302,13 @@ public final class LockWaitLoop {
     } else {
       Served then = free -> respond(call, free, () -> locksIn(range, self));
       await(new LockQueue.Waiter<>(
-          range, self, request.getWrites(), 0, /* turn= */ false, until, new Parked(call, then)));
+          range,
+          self,
+          request.getWrites(),
+          0,
+          /* wantsPriority= */ false,
+          until,
+          new Parked(call, then)));
     }
   }
 
@@ -433,7 +439,7 @@ public final class LockWaitLoop {
     for (ReadWriteSet.Write write : what.writes()) {
       for (ReadLock lock : store.locks().reads(write.keys())) {
         if (!lock.range().isSingle() && !lock.txn().equals(txn)) {
-          return Optional.of(Refusal.turn(write.key()));
+          return Optional.of(Refusal.behindOlderWaiter(write.key()));
         }
       }
     }
@@ -482,7 +488,7 @@ public final class LockWaitLoop {
   private Refusal refuse(TxnId txn, KeyRange range) {
     queue.leave(txn, Kind.RESERVATION);
     context.post(() -> serve(List.of()));
-    return Refusal.turn(range.start());
+    return Refusal.behindOlderWaiter(range.start());
   }
 
   /** The task runs after the write has entered the region's write queue. */

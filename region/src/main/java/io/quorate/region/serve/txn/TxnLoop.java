@@ -86,7 +86,7 @@ public final class TxnLoop {
   }
 
   /** Returns the queue of requests that wait for locks. */
-  public LockWaitLoop turns() {
+  public LockWaitLoop lockWaits() {
     return lockWaits;
   }
 
@@ -234,7 +234,7 @@ public final class TxnLoop {
 
   // ------------------------------------------------------------------ queries
 
-  public void answer(Call call) {
+  public void handle(Call call) {
     Request message = call.request().message();
     switch (message.getBodyCase()) {
       case CHECK_TXN -> check(call, message.getCheckTxn());

@@ -95,7 +95,7 @@ final class IdleDetector implements LogListener {
     period = fresh;
     Optional<SettledLeader> leader = raft.settled();
     // Read after the log, so that all its entries have taken effect.
-    RegionStore.Shape now = context.store().epochState();
+    RegionStore.EpochState now = context.store().epochState();
     if (leader.isPresent()
         && leader.get().term() == context.term()
         && inFlight.lowestRevision() == Long.MAX_VALUE

@@ -184,7 +184,7 @@ public final class Resolver {
     confirming = false;
     // Read the epoch after the ReadIndex. The entries applied by then may include a split, or the
     // freeze before a merge. A frozen region determines no resolved revisions.
-    RegionStore.Shape now = store.epochState();
+    RegionStore.EpochState now = store.epochState();
     // Use the locks that belong to this epoch: a split removes those on moved keys. Read them
     // before the applied index: the writes of a released lock are then applied and visible.
     long lowestCommit = now.locks().lowestCommit();

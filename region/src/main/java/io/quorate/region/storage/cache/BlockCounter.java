@@ -3,7 +3,7 @@ package io.quorate.region.storage.cache;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyCounter;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.VersionSource;
 import java.util.function.LongSupplier;
 
@@ -91,7 +91,7 @@ public final class BlockCounter implements KeyCounter {
   private Scanned scan(KeyRange range, long asOf, int maxLive) {
     int live = 0;
     int seen = 0;
-    try (KeyWalk scan = versions.walk(range, asOf, false)) {
+    try (KeyCursor scan = versions.keyCursor(range, asOf, false)) {
       while (scan.next()) {
         seen++;
         live += scan.isLive() ? 1 : 0;

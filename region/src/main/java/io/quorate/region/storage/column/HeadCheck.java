@@ -2,7 +2,7 @@ package io.quorate.region.storage.column;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.format.Head;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class HeadCheck {
             .setFillCache(false)
             .setIterateUpperBound(upper);
         RocksIterator heads = database.db().newIterator(database.family(slice.family()), options);
-        KeyWalk keys = new VersionScan(
+        KeyCursor keys = new VersionScan(
             VersionCursor.pinned(database, range, snapshot),
             VersionSource.NEWEST,
             /* values= */ true)) {
@@ -69,7 +69,7 @@ public final class HeadCheck {
   }
 
   /** Checks the current key, and passes its head. */
-  private static boolean matches(RocksIterator heads, KeyWalk keys, boolean complete) {
+  private static boolean matches(RocksIterator heads, KeyCursor keys, boolean complete) {
     if (!heads.isValid() || !HeadIndex.userKey(heads.key()).equals(keys.key())) {
       return !complete || !keys.isLive();
     }

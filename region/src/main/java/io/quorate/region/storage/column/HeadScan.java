@@ -3,7 +3,7 @@ package io.quorate.region.storage.column;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.format.Head;
@@ -16,7 +16,7 @@ import org.rocksdb.ReadOptions;
  * and for heads above the revision. Shows the state at its creation. Not thread-safe. Must be
  * closed.
  */
-final class HeadScan implements KeyWalk {
+final class HeadScan implements KeyCursor {
   private final RangeIterators iterators;
   private final RecordIterator heads;
   private final long revision;

@@ -340,7 +340,7 @@ public final class LeaseColumnFamily {
     if (change instanceof LeaseChange.Registered registered) {
       batch.put(
           database.leaseId(), registration(region.id(), lease), registered.now().encode());
-    } else if (change instanceof LeaseChange.Home ownerChange) {
+    } else if (change instanceof LeaseChange.Owned ownerChange) {
       LeaseRecord now = ownerChange.now();
       if (now == null) {
         batch.delete(database.leaseId(), ownedLease(region.range(), lease));

@@ -3,7 +3,7 @@ package io.quorate.region.storage.column;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
@@ -91,15 +91,15 @@ public final class NewestReader {
         VersionCursor.of(database, KeyRange.single(key)), VersionSource.NEWEST);
   }
 
-  /** Iterates over a range, see {@link VersionSource#walk}. */
-  public KeyWalk scan(KeyRange range, long revision, boolean values) {
+  /** Iterates over a range, see {@link VersionSource#keyCursor}. */
+  public KeyCursor scan(KeyRange range, long revision, boolean values) {
     return database.hasVersionsInPlace() && indexed.getAsBoolean()
         ? new HeadScan(database, range, revision, values)
         : new VersionScan(VersionCursor.of(database, range), revision, values);
   }
 
   /** Same as {@link #scan}, in descending order. */
-  public KeyWalk scanReverse(KeyRange range, long revision, boolean values) {
+  public KeyCursor scanReverse(KeyRange range, long revision, boolean values) {
     // The iterators over a single key use prefix filters, which only work forward.
     return range.isEmpty() || range.isSingle()
         ? scan(range, revision, values)

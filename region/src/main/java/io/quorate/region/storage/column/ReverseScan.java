@@ -3,7 +3,7 @@ package io.quorate.region.storage.column;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.format.Head;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Iterates over a range in descending key order, in every storage layout. Shows the state at its
  * creation. Not thread-safe. Must be closed.
  */
-final class ReverseScan implements KeyWalk {
+final class ReverseScan implements KeyCursor {
   private final RangeIterators iterators;
   private final RecordIterator data;
   private final @Nullable RecordIterator heads;

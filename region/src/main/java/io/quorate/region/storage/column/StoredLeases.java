@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The lease records of one region on disk. Thread-safe. */
 public record StoredLeases(StoreDatabase database, RegionDescriptor region) implements LeaseView {
   @Override
-  public @Nullable LeaseRecord home(long lease) {
+  public @Nullable LeaseRecord owned(long lease) {
     byte[] record =
         database.read(StoreDatabase.LEASE, LeaseColumnFamily.ownedLease(region.range(), lease));
     return record == null ? null : LeaseRecord.decode(record);

@@ -1,14 +1,14 @@
 package io.quorate.region.storage.column;
 
 import io.quorate.model.Bytes;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 
 /**
  * Iterates over the keys of a range by passing all their versions. Not thread-safe. Must be closed.
  */
-public final class VersionScan implements KeyWalk {
+public final class VersionScan implements KeyCursor {
   private final VersionCursor versions;
   private final long revision;
   private final boolean values;
@@ -26,7 +26,7 @@ public final class VersionScan implements KeyWalk {
    * cursor.
    */
   public static Version first(VersionCursor versions, long revision) {
-    try (KeyWalk scan = new VersionScan(versions, revision, /* values= */ true)) {
+    try (KeyCursor scan = new VersionScan(versions, revision, /* values= */ true)) {
       return scan.next() ? scan.version() : Version.NONE;
     }
   }

@@ -149,11 +149,11 @@ class LockConflictsTest {
   void aRevocationWaitsForLocksOnItsKeysAndForPutsUnderItsLease() {
     WriteLock put = lock(A, 10, PUT);
     ReadLock read = lockForReading(KeyRange.single(B));
-    assertThat(LockConflicts.ofStrip(locks, KeyRange.ALL, LEASE, List.of()))
+    assertThat(LockConflicts.ofLeaseDeletion(locks, KeyRange.ALL, LEASE, List.of()))
         .contains(lockedBy(put));
-    assertThat(LockConflicts.ofStrip(locks, KeyRange.ALL, LEASE + 1, List.of(C)))
+    assertThat(LockConflicts.ofLeaseDeletion(locks, KeyRange.ALL, LEASE + 1, List.of(C)))
         .isEmpty();
-    assertThat(LockConflicts.ofStrip(locks, KeyRange.ALL, LEASE + 1, List.of(A, B)))
+    assertThat(LockConflicts.ofLeaseDeletion(locks, KeyRange.ALL, LEASE + 1, List.of(A, B)))
         .contains(lockedBy(put, read));
   }
 }

@@ -10,7 +10,7 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RegionView;
-import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.PendingLocks;
@@ -133,14 +133,14 @@ final class MemoryRegion implements RegionView {
   }
 
   @Override
-  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+  public KeyCursor keyCursor(KeyRange range, long revision, boolean values) {
     List<Bytes> keys = new ArrayList<>();
     for (Bytes key : data.keySet()) {
       if (range.contains(key) && at(key, revision).modRevision() > 0) {
         keys.add(key);
       }
     }
-    return new KeyWalk() {
+    return new KeyCursor() {
       private int place = -1;
 
       @Override

@@ -110,7 +110,7 @@ class LeaseExpiryTrackerProperties {
           countedOn.merge(id, sent + lease.ttl() * SECOND, Math::max);
           endsBy.merge(id, now + lease.ttl() * SECOND, Math::max);
         }
-        case LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE -> {
+        case LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT -> {
           if (lease == null) {
             throw new AssertionError("a lease that is gone has a note: " + id);
           }
@@ -124,7 +124,7 @@ class LeaseExpiryTrackerProperties {
                 // A keep-alive ends a hold, even if its client never receives a response.
                 atMost(id, grant, now + lease.ttl() * SECOND);
               },
-              (done, refused) -> current.noteTakenBack(id, grant, done)));
+              (done, refused) -> current.onCheckpointCleared(id, grant, done)));
         }
         case LeaseExpiryTracker.Renewal.GONE ->
           assertThat(lease).as("lease %s at %s", id, now).isNull();
@@ -140,7 +140,7 @@ class LeaseExpiryTrackerProperties {
       LeaseExpiryTracker.Renewal renewal = tracker.hold(id, seconds, now);
       if (renewal == LeaseExpiryTracker.Renewal.GONE) {
         assertThat(lease).as("lease %s at %s", id, now).isNull();
-      } else if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
+      } else if (renewal == LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT && lease != null) {
         LeaseExpiryTracker current = tracker;
         long grant = lease.grantRevision();
         long until = sent + seconds * SECOND;
@@ -158,7 +158,7 @@ class LeaseExpiryTrackerProperties {
                   endsBy.put(id, now + seconds * SECOND);
                 }
               } else {
-                current.noteEnded(id, grant, !refused);
+                current.onCheckpointEnded(id, grant, !refused);
               }
             }));
       }
@@ -206,13 +206,13 @@ class LeaseExpiryTrackerProperties {
               }
             }));
       }
-      for (LeaseOwnerCommand.Checkpoint.Note checkpoint : step.notes()) {
+      for (LeaseOwnerCommand.Checkpoint.Entry checkpoint : step.entries()) {
         pending.add(new Proposal(
             checkpoint.id(),
             checkpoint.grantRevision(),
             () -> record(checkpoint.id(), checkpoint.grantRevision(), checkpoint.remaining()),
             (done, refused) ->
-                current.noteEnded(checkpoint.id(), checkpoint.grantRevision(), !refused)));
+                current.onCheckpointEnded(checkpoint.id(), checkpoint.grantRevision(), !refused)));
       }
       return step;
     }

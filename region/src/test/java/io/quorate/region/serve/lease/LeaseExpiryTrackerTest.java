@@ -64,7 +64,7 @@ class LeaseExpiryTrackerTest {
   void aHeldLeaseNeedsNoKeepAliveUntilItsOwnerRenewsIt() {
     tracker.learn(LEASE, 0);
     assertThat(tracker.hold(LEASE.id(), 3600, SECOND))
-        .isEqualTo(LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE);
+        .isEqualTo(LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT);
     tracker.learn(LEASE.withRemaining(3600), SECOND);
     assertThat(tracker.held(LEASE.id(), LEASE.grantRevision(), 3600, SECOND)).isTrue();
     assertThat(tracker.step(1800 * SECOND, 100).expired()).isEmpty();
@@ -74,9 +74,9 @@ class LeaseExpiryTrackerTest {
     assertThat(next.step(5000 * SECOND, 100).expired()).isEmpty();
 
     assertThat(next.renew(LEASE.id(), 5000 * SECOND))
-        .isEqualTo(LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE);
+        .isEqualTo(LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT);
     next.learn(LEASE.withRemaining(0), 5000 * SECOND);
-    next.noteTakenBack(LEASE.id(), LEASE.grantRevision(), true);
+    next.onCheckpointCleared(LEASE.id(), LEASE.grantRevision(), true);
     assertThat(next.renew(LEASE.id(), 5000 * SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
     assertThat(next.step(5009 * SECOND, 100).expired()).isEmpty();
     assertThat(next.step(5010 * SECOND, 100).expired()).hasSize(1);
@@ -91,7 +91,7 @@ class LeaseExpiryTrackerTest {
     tracker.learn(LEASE.withRemaining(3600), 0);
     tracker.held(LEASE.id(), LEASE.grantRevision(), 3600, 0);
     assertThat(tracker.hold(LEASE.id(), 3, SECOND))
-        .isEqualTo(LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE);
+        .isEqualTo(LeaseExpiryTracker.Renewal.CLEAR_CHECKPOINT);
     tracker.learn(LEASE.withRemaining(3), SECOND);
     tracker.held(LEASE.id(), LEASE.grantRevision(), 3, SECOND);
     assertThat(tracker.step(3 * SECOND, 100).expired()).isEmpty();
