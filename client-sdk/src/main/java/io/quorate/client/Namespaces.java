@@ -6,10 +6,7 @@ import io.quorate.client.placement.NamespaceClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
-import io.quorate.namespace.NamespaceChanges;
 import io.quorate.namespace.NamespaceKeys;
-import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.ChangeNamespaceRequest;
 import io.quorate.proto.NamespaceRoot;
 import io.quorate.proto.NamespaceSettings;
@@ -138,12 +135,7 @@ public final class Namespaces {
   }
 
   private CompletableFuture<List<NamespaceStatus>> list(String name) {
-    return publish(supported()
-        .thenCompose(supported -> supported
-            ? placement.list(name)
-            : CompletableFuture.completedFuture(NamespaceTable.EMPTY.all().stream()
-                .map(info -> NamespaceStatus.newBuilder().setInfo(info).build())
-                .toList())));
+    return publish(placement.list(name));
   }
 
   /** Returns one namespace; fails if {@link #list} would not contain it. */
@@ -156,25 +148,8 @@ public final class Namespaces {
                 refused("namespace " + name + " does not exist, or this user may not use it")));
   }
 
-  /** An older placement driver does not know the requests. */
-  private CompletableFuture<Boolean> supported() {
-    return client
-        .placement()
-        .oracle()
-        .current()
-        .thenApply(now -> now.featureLevel() >= Protocol.NAMESPACES);
-  }
-
   private CompletableFuture<Void> change(ChangeNamespaceRequest.Builder change) {
-    return publish(client.placement().oracle().current().thenCompose(now -> {
-      // Below the level of namespaces, PD refuses the change itself, and a new cluster rises within
-      // seconds.
-      if (now.featureLevel() >= Protocol.NAMESPACES
-          && now.featureLevel() < NamespaceChanges.featureLevel(change)) {
-        throw refused(NamespaceChanges.needs(change, now.featureLevel()));
-      }
-      return placement.change(change);
-    }));
+    return publish(placement.change(change));
   }
 
   private static ChangeNamespaceRequest.Builder of(String name) {

@@ -45,9 +45,8 @@ public final class UnavailableException extends QuorateException {
    * Returns the exception for a client whose cluster was replaced, for example in a test double.
    */
   public static UnavailableException clusterReplaced(String reason) {
-    // Programs for earlier releases look for the first word.
     return new UnavailableException(
-        "Misdirected: another cluster responds, as after a restore; open a new client: " + reason,
+        "another cluster responds, as after a restore; open a new client: " + reason,
         /* busy= */ false,
         /* clusterReplaced= */ true);
   }

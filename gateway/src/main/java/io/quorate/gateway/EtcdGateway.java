@@ -48,7 +48,6 @@ import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.namespace.Tenants;
@@ -175,7 +174,6 @@ public final class EtcdGateway implements AutoCloseable {
                 .map(info -> info.getSettings().getRate())
                 .orElse(0L),
         memory.pool(Part.CALLS).limit() / 2,
-        () -> this.client.placement().oracle().newestKnown().featureLevel() >= Protocol.NAMED_FLOWS,
         gate,
         Tenants.BY_USER_OR_CLIENT.in(namespace),
         ForkJoinPool.commonPool()));

@@ -19,10 +19,6 @@ public enum ProcessRefusal {
   NOT_A_CLIENT(
       "the certificate is valid only for cluster processes: use one of --trusted-ca-file, or ");
 
-  /** Servers of release 0.8 and older send no code, and end both refusals with this text. */
-  private static final String OF_OLDER_SERVERS =
-      "start this process with the cluster's --cluster-key";
-
   private final String cause;
 
   ProcessRefusal(String cause) {
@@ -41,7 +37,6 @@ public enum ProcessRefusal {
   /** Returns whether a message reports one of these refusals. */
   public static boolean isIn(@Nullable String message) {
     return message != null
-        && (Stream.of(values()).anyMatch(refusal -> message.contains(refusal.code()))
-            || message.contains(OF_OLDER_SERVERS));
+        && Stream.of(values()).anyMatch(refusal -> message.contains(refusal.code()));
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.api.Internal;
 import io.quorate.proto.AdmissionCode;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.PlacementError;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,23 +15,9 @@ import java.util.Optional;
  */
 @Internal
 public record NotAdmitted(boolean removed, String message) {
-  /** A PD of release 0.8 or older sends no code. Its refusals begin with these texts. */
-  private static final String OLD_REMOVAL = "the member has been permanently removed";
-
-  private static final List<String> OLD_REFUSALS = List.of(
-      OLD_REMOVAL,
-      "another data directory has replaced this one",
-      "this data directory is a copy",
-      "this data directory belongs to another epoch",
-      "server/, store/ and the PD's directory do not belong to one member",
-      "--initial-cluster-token is not that of the cluster",
-      "another member has this peer URL",
-      "the cluster at these addresses does not expect this server");
-
   /** Returns nothing if the error has another cause. */
   public static Optional<NotAdmitted> in(PlacementError error) {
-    boolean refused = error.getAdmission() != AdmissionCode.ADMISSION_CODE_UNSPECIFIED
-        || OLD_REFUSALS.stream().anyMatch(error.getMessage()::startsWith);
+    boolean refused = error.getAdmission() != AdmissionCode.ADMISSION_CODE_UNSPECIFIED;
     return refused ? Optional.of(of(error.getAdmission(), error.getMessage())) : Optional.empty();
   }
 
@@ -44,12 +29,7 @@ public record NotAdmitted(boolean removed, String message) {
   }
 
   private static NotAdmitted of(AdmissionCode code, String message) {
-    boolean removed = switch (code) {
-      case SERVER_REMOVED -> true;
-      case SERVER_REFUSED, UNRECOGNIZED -> false;
-      case ADMISSION_CODE_UNSPECIFIED -> message.startsWith(OLD_REMOVAL);
-    };
-    return new NotAdmitted(removed, message);
+    return new NotAdmitted(code == AdmissionCode.SERVER_REMOVED, message);
   }
 
   public PlacementError toError() {

@@ -58,11 +58,6 @@ public record RequestLimits(int bytes, int txnOperations) {
         Math.min(bytes, other.bytes), Math.min(txnOperations, other.txnOperations));
   }
 
-  /** Returns the feature level that a write of this size needs. */
-  public static int featureLevel(int bytes) {
-    return bytes > DEFAULT.bytes ? Protocol.LARGE_REQUESTS : Protocol.FEATURE_LEVEL;
-  }
-
   /**
    * Returns the limits for a request whose keys have received the prefix of a namespace after its
    * size was checked.

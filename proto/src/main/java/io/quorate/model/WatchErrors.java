@@ -10,7 +10,7 @@ import io.quorate.proto.RegionError;
  */
 @Internal
 public final class WatchErrors {
-  /** Part of the protocol: release 0.8 and older send and read only this text. */
+
   public static final String NO_MEMORY = "the memory for watches is in use";
 
   private static final int RETRY_MILLIS = 1000;
@@ -37,8 +37,6 @@ public final class WatchErrors {
   }
 
   public static boolean isNoMemory(RegionError error) {
-    return error.getServerBusy().hasNoWatchMemory()
-        ? error.getServerBusy().getNoWatchMemory()
-        : error.hasServerBusy() && error.getMessage().contains(NO_MEMORY);
+    return error.getServerBusy().getNoWatchMemory();
   }
 }

@@ -344,7 +344,7 @@ public final class ServerNode implements AutoCloseable {
         () -> placement.flatMap(PlacementNode::witness),
         () -> placement
             .flatMap(PlacementNode::unconfirmedRevision)
-            .map(window -> new OracleState(window.counter(), 0, 0, 0, window.term())));
+            .map(window -> new OracleState(window.counter(), 0, 0, window.term())));
   }
 
   private void findCluster(ServerMember claim) {

@@ -71,6 +71,8 @@ final class JoinClient {
       Optional<ServerMember> server,
       PeerAddressCache peers) {
     long deadline = System.nanoTime() + config.pdTimeout().toNanos();
+    // PD upgrades an older cluster as soon as all stores wait here.
+    placement.identify(0, self.id().value(), self.incarnation());
     repeat(deadline, placement::members);
     long cluster = placement.clusterId();
     if (identity.joined() && cluster != 0 && cluster != identity.clusterId()) {

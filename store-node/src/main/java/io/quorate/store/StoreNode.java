@@ -18,6 +18,7 @@ import io.quorate.health.ProcessHealth;
 import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.Spool;
+import io.quorate.model.Protocol;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Tenants;
@@ -198,6 +199,8 @@ public final class StoreNode implements AutoCloseable {
     identity = joining.join(known, descriptor(known), process.owner().claim(known), addresses);
     memberId = joining.repeat(() -> process.owner().register(placement, identity));
 
+    // Opening converts the data, which release 0.8 and older must not open afterwards.
+    directory.recordLevel(Protocol.FEATURE_LEVEL_MIN);
     RegionReporter reporter = new RegionReporter();
     engine = closeLater(openEngine(limits, directory, reporter));
     if (!identity.equals(known)) {

@@ -2,7 +2,6 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -24,7 +23,6 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.Namespaces;
 import io.quorate.client.QuorateClient;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.NamespaceRoot;
 import io.quorate.proto.NamespaceSettings;
@@ -727,10 +725,6 @@ class EtcdErrorsIT {
   }
 
   private static void suspendedNamespace(QuorateClient root) {
-    await()
-        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .until(() -> root.placement().oracle().current().join().featureLevel()
-            >= Protocol.NAMESPACE_ISOLATION);
     Namespaces namespaces = root.namespaces();
     namespaces
         .create(

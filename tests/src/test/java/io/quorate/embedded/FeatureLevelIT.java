@@ -75,13 +75,18 @@ class FeatureLevelIT {
               .until(() -> pd.members(MembersRequest.getDefaultInstance()).getFeatureLevel()
                   == Protocol.FEATURE_LEVEL_MAX);
           MembersResponse known = pd.members(MembersRequest.getDefaultInstance());
-          // 0: a build that reports no level.
-          PlacementError refusal =
-              pd.joinStore(join(known.getEnvelope().getClusterId(), 0)).getError();
+          PlacementError refusal = pd.joinStore(
+                  join(known.getEnvelope().getClusterId(), Protocol.FEATURE_LEVEL_MIN))
+              .getError();
           assertThat(refusal.getCode()).isEqualTo(PlacementError.Code.INVALID);
           assertThat(refusal.getMessage())
               .contains("the cluster has feature level " + Protocol.FEATURE_LEVEL_MAX
-                  + ", this store supports 1");
+                  + ", this store supports 15");
+          assertThat(pd.joinStore(
+                      join(known.getEnvelope().getClusterId(), Protocol.FEATURE_LEVEL_MIN - 1))
+                  .getError()
+                  .getMessage())
+              .contains("uses Quorate 0.8 or older");
         } finally {
           channel.shutdownNow();
         }

@@ -54,7 +54,7 @@ class GoldenClusterIT {
         .distinct()
         .toList();
     assertThat(revisions).hasSize(7);
-    if (level >= Protocol.LASTING_COPIES) {
+    if (level >= 15) {
       ClusterCounters counters = new MessageFile<>("counters", ClusterCounters.parser())
           .read(directory.resolve("store-1"))
           .orElseThrow();
@@ -89,10 +89,10 @@ class GoldenClusterIT {
       assertThat(kv.range(KeyRange.ALL).kvs())
           .extracting(item -> item.key().toUtf8() + "=" + item.value().toUtf8())
           .containsExactly("a=third", "b=both", "z=regions");
-      if (level >= Protocol.NAMESPACES) {
+      if (level >= 10) {
         assertNamespaceIsWhole(client.namespace("shop"));
       }
-      if (level >= Protocol.LASTING_COPIES) {
+      if (level >= 15) {
         assertThat(client.placement().stores().join().getClosedNamespacesList())
             .extracting(NamespaceInfo::getName, closed -> closed.getCopy().getSource())
             .containsExactly(tuple("closed", "the golden source"));

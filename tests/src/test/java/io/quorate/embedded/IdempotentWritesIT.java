@@ -84,7 +84,7 @@ class IdempotentWritesIT {
       KeyValue shared = client.blocking().get(SHARED).orElseThrow();
       assertThat(Long.parseLong(shared.value().toUtf8())).isEqualTo(increments.get());
       assertThat(shared.version()).isEqualTo(increments.get());
-      double repeats = meters.get("quorate.client.repeats").counter().count();
+      double repeats = meters.get("quorate.client.write.retries").counter().count();
       LOG.info("{} puts, {} increments, {} repeats", puts.get(), increments.get(), repeats);
       assertThat(repeats).isPositive();
     }
@@ -98,7 +98,7 @@ class IdempotentWritesIT {
             .withTimeouts(TIMEOUT, Duration.ofMillis(200))
             .withMetrics(meters))) {
       client.blocking().put(SHARED, Bytes.EMPTY);
-      Counter repeats = meters.get("quorate.client.repeats").counter();
+      Counter repeats = meters.get("quorate.client.write.retries").counter();
       double before = repeats.count();
       cluster.stopPd(1);
       List<CompletableFuture<PutResult>> pending = IntStream.range(0, WRITERS)

@@ -259,10 +259,7 @@ class RaisedLimitsIT {
     try (EmbeddedCluster three = limited(limit).stores(3).maxTxnOperations(5).start();
         QuorateClient client = connect(three)) {
       BlockingClient kv = client.blocking();
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> client.placement().oracle().current().join().featureLevel()
-              >= RequestLimits.featureLevel(BYTES));
+
       three.stopStore(3);
       kv.put(longKey, key);
       kv.put(key, value);

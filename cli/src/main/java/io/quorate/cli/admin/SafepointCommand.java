@@ -124,8 +124,6 @@ public final class SafepointCommand implements Runnable {
     json.put("revision", history.getRevision());
     json.put("compacted", history.getCompacted());
     json.put("gc_safe_point", history.getFloor());
-    // Former name, still read by scripts.
-    json.put("floor", history.getFloor());
     json.put("retention_mode", history.getRetentionMode());
     json.put("retention", history.getRetention());
     json.put("time_samples", history.getTimeSamples());

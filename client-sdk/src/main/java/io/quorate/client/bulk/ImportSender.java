@@ -159,21 +159,18 @@ public final class ImportSender {
   private CompletableFuture<Boolean> execute(ImportRequest batch) {
     KeyRange span = ImportBatches.span(batch.getKvsList());
     long deadline = regions.deadlineNanos(Optional.empty());
-    return regions
-        .features()
-        .await(Protocol.WHOLE_RANGES, deadline)
-        .thenCompose(supported -> regions.execute(
-            new ComposedOperation<>(
-                OpKind.IMPORT,
-                span.start(),
-                span,
-                /* writes= */ true,
-                /* respectsLocks= */ true,
-                Math.max(1, batch.getSerializedSize() - Protocol.RESTORE_OVERHEAD_BYTES),
-                request -> request.setImportKeys(batch),
-                Response.BodyCase.IMPORT_KEYS,
-                response -> true),
-            deadline,
-            /* direct= */ true));
+    return regions.execute(
+        new ComposedOperation<>(
+            OpKind.IMPORT,
+            span.start(),
+            span,
+            /* writes= */ true,
+            /* respectsLocks= */ true,
+            Math.max(1, batch.getSerializedSize() - Protocol.RESTORE_OVERHEAD_BYTES),
+            request -> request.setImportKeys(batch),
+            Response.BodyCase.IMPORT_KEYS,
+            response -> true),
+        deadline,
+        /* direct= */ true);
   }
 }

@@ -21,8 +21,6 @@ public final class ClientMetrics {
   private final Map<OpKind, Timer> failed = new EnumMap<>(OpKind.class);
   private final @Nullable Counter retries;
   private final @Nullable Counter writeRetries;
-  /** Same counter as {@link #writeRetries}, under its deprecated name. */
-  private final @Nullable Counter repeats;
 
   private final @Nullable Counter lookups;
 
@@ -31,7 +29,6 @@ public final class ClientMetrics {
     if (registry.isEmpty()) {
       retries = null;
       writeRetries = null;
-      repeats = null;
       lookups = null;
       return;
     }
@@ -42,7 +39,6 @@ public final class ClientMetrics {
     }
     retries = meters.counter("quorate.client.retries");
     writeRetries = meters.counter("quorate.client.write.retries");
-    repeats = meters.counter("quorate.client.repeats");
     lookups = meters.counter("quorate.client.route.lookups");
   }
 
@@ -63,14 +59,10 @@ public final class ClientMetrics {
    * @param outcomeUnknown whether the attempt was a write that may have been executed
    */
   void decided(Decision decision, boolean outcomeUnknown) {
-    if (retries != null
-        && writeRetries != null
-        && repeats != null
-        && decision instanceof Decision.Retry) {
+    if (retries != null && writeRetries != null && decision instanceof Decision.Retry) {
       retries.increment();
       if (outcomeUnknown) {
         writeRetries.increment();
-        repeats.increment();
       }
     }
   }

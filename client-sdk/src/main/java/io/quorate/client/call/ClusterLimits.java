@@ -67,17 +67,13 @@ public final class ClusterLimits {
     });
   }
 
-  /** Returns whether the cluster is known to accept the size and the features of the operation. */
+  /** Returns whether the cluster is known to accept the size of the operation. */
   boolean admits(RegionOperation<?> operation) {
     return operation.sizeBytes() <= clientBytes
-        && countedBytes(operation) <= known().bytes()
-        && regions.features().has(featureLevel(operation));
+        && countedBytes(operation) <= known().bytes();
   }
 
-  /**
-   * Returns a future that fails unless the cluster accepts the size and the features of the
-   * operation.
-   */
+  /** Returns a future that fails unless the cluster accepts the size of the operation. */
   CompletableFuture<Void> admit(RegionOperation<?> operation, long deadlineNanos) {
     if (operation.sizeBytes() > clientBytes) {
       return tooLarge(operation, clientBytes);
@@ -85,7 +81,7 @@ public final class ClusterLimits {
     RequestLimits needed = RequestLimits.forBytes(countedBytes(operation));
     return get(needed, deadlineNanos)
         .thenCompose(limits -> limits.covers(needed)
-            ? regions.features().await(featureLevel(operation), deadlineNanos)
+            ? CompletableFuture.allOf()
             : tooLarge(operation, limits.bytes()));
   }
 
@@ -96,10 +92,6 @@ public final class ClusterLimits {
     return operation.kind() == OpKind.GET || operation.kind() == OpKind.RANGE
         ? 0
         : operation.sizeBytes();
-  }
-
-  private static int featureLevel(RegionOperation<?> operation) {
-    return Math.max(operation.featureLevel(), RequestLimits.featureLevel(countedBytes(operation)));
   }
 
   private static CompletableFuture<Void> tooLarge(RegionOperation<?> operation, int limit) {

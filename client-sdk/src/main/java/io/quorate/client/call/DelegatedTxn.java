@@ -2,7 +2,6 @@ package io.quorate.client.call;
 
 import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 
@@ -31,11 +30,6 @@ public record DelegatedTxn(RegionOperation.Commit txn) implements RegionOperatio
   @Override
   public boolean hasIdempotencyKey() {
     return false;
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.DELEGATED_TXNS;
   }
 
   @Override

@@ -330,7 +330,6 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       request.setNewestKnown(newestKnown).setRepeated(outcomeUnknown);
     }
     if (!caller.authorization().equals(Authorization.NONE)) {
-      // At every feature level: this client may not have learned it, and older stores ignore this.
       authRevision = caller.authorization().revision();
       request.setAuthRevision(authRevision);
     }

@@ -60,7 +60,6 @@ public final class RegionClient implements CallOwner {
   private final ClientMetrics metrics;
   private final ScheduledExecutorService loop;
   private final Supplier<LockConflicts> lockConflicts;
-  private final FeatureGate features;
   private final ClusterLimits limits;
   private final Witnesses witnesses;
   private final AtomicLong sequence = new AtomicLong();
@@ -96,12 +95,7 @@ public final class RegionClient implements CallOwner {
         config, directory, placement::clusterId, channels, callbacks, clientId);
     directory.onStore(channels::addRelay);
     this.witnesses = new Witnesses(channels.localReplicas(), placement.oracle());
-    this.features = new FeatureGate(this, placement.oracle());
     this.limits = new ClusterLimits(this, placement, config.maxRequestBytes());
-  }
-
-  public FeatureGate features() {
-    return features;
   }
 
   public Witnesses witnesses() {

@@ -88,11 +88,6 @@ public interface RegionOperation<T> {
     return false;
   }
 
-  /** Returns the feature level that the cluster must have. */
-  default int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
-  }
-
   /**
    * Returns the operation that continues this one in another region; empty if the refusal is final.
    *
@@ -235,11 +230,6 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public int featureLevel() {
-      return Messages.featureLevel(body);
-    }
-
-    @Override
     public boolean writes() {
       return true;
     }
@@ -270,11 +260,6 @@ public interface RegionOperation<T> {
     @Override
     public boolean writes() {
       return true;
-    }
-
-    @Override
-    public int featureLevel() {
-      return Messages.featureLevel(body);
     }
 
     @Override
@@ -311,11 +296,6 @@ public interface RegionOperation<T> {
     @Override
     public boolean writes() {
       return true;
-    }
-
-    @Override
-    public int featureLevel() {
-      return Protocol.KEY_OPERATIONS;
     }
 
     /**
@@ -429,7 +409,6 @@ public interface RegionOperation<T> {
 
     @Override
     public RangeResult result(Response response) {
-      // Stores up to release 0.7 name their newest revision, also for a stale read of an older one.
       long revision = body.getRevision() > 0 ? body.getRevision() : response.getRevision();
       return Messages.result(revision, response.getRange());
     }
@@ -440,13 +419,6 @@ public interface RegionOperation<T> {
     @Override
     public OpKind kind() {
       return OpKind.RESTORE;
-    }
-
-    @Override
-    public int featureLevel() {
-      return body.getKvsList().stream().anyMatch(kv -> kv.getTtlMs() != 0)
-          ? Protocol.KEY_OPERATIONS
-          : Protocol.FEATURE_LEVEL;
     }
 
     @Override
@@ -472,12 +444,7 @@ public interface RegionOperation<T> {
 
   /** Commits a transaction in one region. The span covers all its keys. */
   record Commit(
-      KeyRange span,
-      boolean writes,
-      int featureLevel,
-      TxnRequest body,
-      long maxResultBytes,
-      boolean respectsLocks)
+      KeyRange span, boolean writes, TxnRequest body, long maxResultBytes, boolean respectsLocks)
       implements OfSpan<TxnResult> {
     /** Creates the operation with the smallest range that contains all keys of the transaction. */
     public static Commit of(Txn txn, long maxResultBytes) {
@@ -494,19 +461,12 @@ public interface RegionOperation<T> {
       KeyRange span =
           bounds[0] == null ? KeyRange.single(Bytes.EMPTY) : KeyRange.of(bounds[0], bounds[1]);
       TxnRequest body = Messages.txn(txn);
-      return new Commit(
-          span,
-          txn.writes(),
-          Messages.featureLevel(body),
-          body,
-          maxResultBytes,
-          /* respectsLocks= */ true);
+      return new Commit(span, txn.writes(), body, maxResultBytes, /* respectsLocks= */ true);
     }
 
     /** Returns the same operation, which fails on locks. */
     public Commit withoutWaiting() {
-      return new Commit(
-          span, writes, featureLevel, body, maxResultBytes, /* respectsLocks= */ false);
+      return new Commit(span, writes, body, maxResultBytes, /* respectsLocks= */ false);
     }
 
     @Override

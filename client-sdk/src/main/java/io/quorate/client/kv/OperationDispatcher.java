@@ -42,7 +42,6 @@ import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.GetRequest;
@@ -293,16 +292,10 @@ public final class OperationDispatcher {
               .thenApply(result -> (DeleteResult) result.results().get(0))));
     }
 
-    /** Falls back to the keys, without a limit, if the cluster cannot lock ranges. */
     private CompletableFuture<DeleteResult> deleteByRanges(
         TxnOp.Delete delete, long deadlineNanos) {
-      return regions
-          .features()
-          .current(deadlineNanos)
-          .thenCompose(state -> state.featureLevel() < Protocol.WHOLE_RANGES
-              ? deleteByKeys(delete, 0, deadlineNanos)
-              : transactions.deleteAll(
-                  delete.range().intersect(ALL_KEYS), deadlineNanos, memory.authorization()));
+      return transactions.deleteAll(
+          delete.range().intersect(ALL_KEYS), deadlineNanos, memory.authorization());
     }
 
     private CompletableFuture<TxnResult> commit(Txn txn) {
@@ -321,8 +314,7 @@ public final class OperationDispatcher {
           () -> OneRegionFirst.orElse(
               overRegions.get(),
               refused -> refused.code() == RefusalCode.PERMISSION_DENIED
-                  && memory.authorization().equals(Authorization.NONE)
-                  && regions.features().has(Protocol.DELEGATED_TXNS),
+                  && memory.authorization().equals(Authorization.NONE),
               refused -> regions.execute(new DelegatedTxn(commit), deadlineNanos, direct)));
     }
 

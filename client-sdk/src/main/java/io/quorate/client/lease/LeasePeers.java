@@ -9,7 +9,6 @@ import io.quorate.client.txn.TransactionClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseRegisterRequest;
 import io.quorate.proto.LeaseResponse;
@@ -110,13 +109,6 @@ public final class LeasePeers {
     LeaseResponse lease = response.getLease();
     return new Registered(
         lease.getGrantRevision(), response.getRevision(), Wire.range(lease.getRanges(0)));
-  }
-
-  /** Like {@link #revoke}, for a cluster below feature level {@link Protocol#CLOSED_LEASES}. */
-  public CompletableFuture<Long> deleteLeasedKeys(
-      long lease, long grantRevision, List<KeyRange> ranges, Duration timeout) {
-    Step step = new Step(lease, grantRevision, timeout, false);
-    return parts(ranges, timeout).thenCompose(all -> deleteKeys(step, all));
   }
 
   /**

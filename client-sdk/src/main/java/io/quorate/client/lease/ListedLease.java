@@ -19,13 +19,11 @@ public record ListedLease(long id, long deadlineMillis, long grantRevision) {
           ListedLease::deadlineMillis)
       .thenComparingLong(ListedLease::grantRevision);
 
-  /** Reads a page. Older stores send only the ids. */
+  /** Reads a page. */
   static List<ListedLease> of(LeaseListResponse page, long nowMillis) {
     return IntStream.range(0, page.getIdsCount())
-        .mapToObj(i -> i < page.getRemainingMsCount()
-            ? new ListedLease(
-                page.getIds(i), nowMillis + page.getRemainingMs(i), page.getGrantRevisions(i))
-            : new ListedLease(page.getIds(i), nowMillis, 0))
+        .mapToObj(i -> new ListedLease(
+            page.getIds(i), nowMillis + page.getRemainingMs(i), page.getGrantRevisions(i)))
         .toList();
   }
 }

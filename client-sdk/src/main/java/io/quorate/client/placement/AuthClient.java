@@ -1,9 +1,7 @@
 package io.quorate.client.placement;
 
 import io.quorate.api.Api;
-import io.quorate.auth.AuthError;
 import io.quorate.auth.AuthImage;
-import io.quorate.concurrent.Futures;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.AuthPlacementGrpc;
@@ -13,7 +11,6 @@ import io.quorate.proto.LogInResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ShowRulesRequest;
 import io.quorate.proto.ShowRulesResponse;
-import io.quorate.proto.etcd.AuthStatusRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -98,29 +95,15 @@ public final class AuthClient {
         .thenApply(response -> AuthImage.of(response.getRules()));
   }
 
-  /**
-   * Returns all users and roles with the password hashes, for a backup. Needs the role root. A
-   * placement driver of an older version only reports whether authentication is enabled: the result
-   * then has no users and roles.
-   */
+  /** Returns all users and roles with the password hashes, for a backup. Needs the role root. */
   public CompletableFuture<AuthImage> export() {
     AdministerRequest export = AdministerRequest.newBuilder()
         .setExportRules(ExportRules.getDefaultInstance())
         .build();
     return administer(export)
-        .exceptionallyCompose(failure -> isFromOlderVersion(Futures.cause(failure))
-            ? administer(AdministerRequest.newBuilder()
-                .setStatus(AuthStatusRequest.getDefaultInstance())
-                .build())
-            : CompletableFuture.failedFuture(failure))
         .thenApply(response -> AuthImage.of(response.getRules().toBuilder()
             .setRevision(response.getAuthRevision())
             .setEnabled(response.getEnabled())
             .build()));
-  }
-
-  /** An older version takes the request of a cluster process for that of an anonymous client. */
-  private static boolean isFromOlderVersion(Throwable failure) {
-    return AuthError.USER_EMPTY.text().equals(failure.getMessage());
   }
 }

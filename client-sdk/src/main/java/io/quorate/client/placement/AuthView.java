@@ -85,11 +85,6 @@ public final class AuthView {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns the feature level of the cluster, as of the last rules. */
-  public long featureLevel() {
-    return source.newestKnown().featureLevel();
-  }
-
   /** Returns the current rules if they are still valid; otherwise an empty value. */
   public Optional<PermissionChecker> valid() {
     Held now = held;

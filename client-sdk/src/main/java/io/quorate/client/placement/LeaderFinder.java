@@ -10,6 +10,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.LostAddress;
 import io.quorate.model.PlacementTraffic;
+import io.quorate.model.Protocol;
 import io.quorate.proto.ClusterEpoch;
 import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
@@ -87,6 +88,7 @@ final class LeaderFinder {
   private @Nullable ScheduledFuture<?> refreshing;
   private @Nullable Object loggedFailure;
   private int failedRounds;
+  private boolean isSupported;
   private boolean closed;
 
   LeaderFinder(
@@ -436,7 +438,8 @@ final class LeaderFinder {
           queryKnown()
               .thenCompose(round -> round.leader() == null && channels.size() > known && !closed
                   ? queryKnown()
-                  : CompletableFuture.completedFuture(round)),
+                  : CompletableFuture.completedFuture(round))
+              .thenApply(this::requireSupported),
           (round, failure) -> {
             if (failure == null) {
               logRecovery();
@@ -451,6 +454,26 @@ final class LeaderFinder {
     return result;
   }
 
+  /** The stores of an older cluster would ignore fields of requests. The level never falls. */
+  private Round requireSupported(Round round) {
+    MembersResponse response = round.best();
+    isSupported |= response.getFeatureLevel() >= Protocol.FEATURE_LEVEL_MIN;
+    if (isSupported || response.getMemberId() == 0) {
+      return round;
+    } else if (response.getEnvelope().getFeatureLevel() < Protocol.FEATURE_LEVEL_MIN) {
+      throw new PlacementException(
+          PlacementError.Code.INVALID,
+          "the cluster runs release 0.8 or older, with which this release cannot work: use the former release here. Upgrade the cluster to 0.9 first, or stop all its processes before you start the new ones");
+    } else if (response.getBootstrapped()) {
+      throw new PlacementException(
+          PlacementError.Code.UNAVAILABLE,
+          "the cluster has feature level " + response.getFeatureLevel()
+              + ", and this release needs " + Protocol.FEATURE_LEVEL_MIN
+              + ": finish its upgrade to 0.9, and remove its dead stores");
+    }
+    return round;
+  }
+
   /** Logs the failure of a round unless the last round failed in the same way. */
   private Throwable logged(Throwable failure) {
     PlacementException known = failure instanceof PlacementException pd ? pd : null;
@@ -462,7 +485,7 @@ final class LeaderFinder {
       } else if (known.isTemporary()) {
         LOG.info("PD is unreachable, retrying: cause={}", known.getMessage());
       } else {
-        LOG.warn("PD was replaced: cause={}", known.getMessage());
+        LOG.warn("PD cannot be used: cause={}", known.getMessage());
       }
     }
     return failure;

@@ -105,8 +105,8 @@ public record Located(
   }
 
   /**
-   * Returns whether a leader serves the region. An older PD does not report availability; then a
-   * known leader is sufficient.
+   * Returns whether a leader serves the region. If PD does not know its availability yet, a known
+   * leader is sufficient.
    */
   public boolean isLed() {
     return switch (availability) {

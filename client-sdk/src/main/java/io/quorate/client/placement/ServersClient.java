@@ -1,13 +1,11 @@
 package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
-import io.quorate.model.Protocol;
 import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.DivergenceRequest;
 import io.quorate.proto.DivergenceResponse;
 import io.quorate.proto.MemberAdminGrpc;
-import io.quorate.proto.MemberStatus;
 import io.quorate.proto.ServerAdminGrpc;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,24 +23,13 @@ public final class ServersClient {
     this.leaderCaller = leaderCaller;
   }
 
-  /**
-   * Starts a change, or returns its progress. An older PD does not know the request, so its version
-   * is checked first.
-   */
+  /** Starts a change, or returns its progress. */
   public CompletableFuture<ChangeServerResponse> change(ChangeServerRequest.Builder change) {
     ChangeServerRequest request = change.build();
-    return new MembersClient(leaderCaller)
-        .list()
-        .thenCompose(members -> members.stream().anyMatch(ServersClient::isCapableLeader)
-            ? leaderCaller.request(
-                ServerAdminGrpc.getChangeServerMethod(),
-                envelope -> request.toBuilder().setEnvelope(envelope).build(),
-                ChangeServerResponse::getError)
-            : CompletableFuture.completedFuture(ChangeServerResponse.newBuilder()
-                .setRefusal(ChangeServerResponse.Refusal.UNSUPPORTED)
-                .setReason(
-                    "the leading placement driver has an older version: upgrade all processes first")
-                .build()));
+    return leaderCaller.request(
+        ServerAdminGrpc.getChangeServerMethod(),
+        envelope -> request.toBuilder().setEnvelope(envelope).build(),
+        ChangeServerResponse::getError);
   }
 
   /** Reports that this client's store stays out, because it has another history. */
@@ -54,10 +41,5 @@ public final class ServersClient {
             .setPeerAddress(peerAddress)
             .build(),
         DivergenceResponse::getError);
-  }
-
-  private static boolean isCapableLeader(MemberStatus member) {
-    return member.getRole() == MemberStatus.Role.LEADER
-        && member.getFeatureLevel() >= Protocol.SERVER_MEMBERS;
   }
 }

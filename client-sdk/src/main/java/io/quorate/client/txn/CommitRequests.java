@@ -62,29 +62,6 @@ public interface CommitRequests {
     return 0;
   }
 
-  /**
-   * Returns whether the cluster is known to accept blind writes, updates, appends and times to
-   * live.
-   */
-  default boolean hasKeyOperations() {
-    return false;
-  }
-
-  /** Returns whether the cluster is known to commit at a primary key without a lock. */
-  default boolean hasLastAgentCommits() {
-    return false;
-  }
-
-  /** Returns whether such a commit is known to accept further keys and an append. */
-  default boolean hasWideLastAgents() {
-    return false;
-  }
-
-  /** Returns a future that fails unless the cluster has a feature level. */
-  default CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
-    return CompletableFuture.allOf();
-  }
-
   /** Returns the cluster's limits. They are current if they do not cover the needed ones. */
   default CompletableFuture<RequestLimits> limits(RequestLimits needed, long deadlineNanos) {
     return CompletableFuture.completedFuture(RequestLimits.DEFAULT);

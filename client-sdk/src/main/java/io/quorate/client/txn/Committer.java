@@ -8,7 +8,6 @@ import io.quorate.client.txn.CommitStep.Refusal;
 import io.quorate.client.txn.CommitStep.Verdict;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
@@ -103,12 +102,8 @@ final class Committer {
       long deadlineNanos) {
     List<KeyRange> reads = unwritten(readSet, writes);
     retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
-    int level =
-        writes.stream().mapToInt(KeyWrite::featureLevel).max().orElse(Protocol.FEATURE_LEVEL);
     KeyWrite primary = primary(writes);
-    return requests
-        .requireLevel(level, deadlineNanos)
-        .thenCompose(supported -> requireCommitFits(primary, deadlineNanos))
+    return requireCommitFits(primary, deadlineNanos)
         .thenCompose(fits -> new RegionPartitioner(
                 requests, limits.partBytes(), writes, reads, deadlineNanos)
             .partition())
@@ -136,8 +131,7 @@ final class Committer {
 
   /** Returns whether a blind write of the key can be a last agent, because it had conflicts. */
   boolean isHot(Attempt attempt, Bytes key) {
-    return requests.hasLastAgentCommits()
-        && (attempt.contended().containsKey(key) || hotKeys.conflicts(key) > 0);
+    return attempt.contended().containsKey(key) || hotKeys.conflicts(key) > 0;
   }
 
   /**
@@ -157,7 +151,7 @@ final class Committer {
         .map(KeyWrite::key)
         .filter(key -> attempt.contended().containsKey(key))
         .forEach(hotKeys::onConflict);
-    Predicate<KeyWrite> joins = write -> requests.hasWideLastAgents() && hot.contains(write);
+    Predicate<KeyWrite> joins = hot::contains;
     return writes.stream()
         .filter(KeyWrite::isAppend)
         .findFirst()

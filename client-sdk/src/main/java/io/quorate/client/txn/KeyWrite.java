@@ -6,7 +6,6 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -105,13 +104,6 @@ public record KeyWrite(
   KeyWrite asBlind() {
     return new KeyWrite(
         key, value, lease, sub, ttlMillis, true, evaluated, keepDeadline, keepLease);
-  }
-
-  int featureLevel() {
-    if (keepDeadline) {
-      return Protocol.KEPT_DEADLINES;
-    }
-    return evaluated != null || ttlMillis != 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
   }
 
   boolean isAppend() {

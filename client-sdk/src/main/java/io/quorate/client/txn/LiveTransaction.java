@@ -390,11 +390,10 @@ final class LiveTransaction implements Transaction {
 
   /**
    * Ends the transaction function. Reads the keys with several kinds of updates, or with a deadline
-   * to keep. A cluster without blind writes also needs the reads of deleted keys, since the
-   * deletion of a missing key is not a write.
+   * to keep.
    */
   CompletableFuture<Work> finish() {
-    boolean blind = reads.requests().hasKeyOperations();
+
     List<Bytes> needed = new ArrayList<>();
     CompletableFuture<Void> required;
     synchronized (this) {
@@ -402,12 +401,9 @@ final class LiveTransaction implements Transaction {
       required = conditions;
       over = true;
       readSet.addAll(unfinished);
-      ReadSet known = new ReadSet(seen);
       changes.forEach((key, write) -> {
         List<TxnOp> pending = updates.getOrDefault(key, List.of());
-        if (pending.size() > 1
-            || pending.stream().anyMatch(TxnRules::keepsDeadline)
-            || (!blind && write.isDeletion() && !known.contains(key))) {
+        if (pending.size() > 1 || pending.stream().anyMatch(TxnRules::keepsDeadline)) {
           needed.add(key);
         }
       });
@@ -415,16 +411,16 @@ final class LiveTransaction implements Transaction {
     }
     return required
         .thenCompose(met -> ParallelReads.of(needed, this::read))
-        .thenApply(done -> work(blind));
+        .thenApply(done -> work());
   }
 
-  private synchronized Work work(boolean blind) {
+  private synchronized Work work() {
     ReadSet read = new ReadSet(readSet);
     ReadSet known = new ReadSet(seen);
     List<KeyWrite> writes = new ArrayList<>();
     changes.forEach((key, write) -> {
       if (!write.isDeletion() || state.find(key).isPresent() || !known.contains(key)) {
-        writes.add((blind && !read.contains(key) ? write.asBlind() : write).at(writes.size()));
+        writes.add((read.contains(key) ? write : write.asBlind()).at(writes.size()));
       }
     });
 

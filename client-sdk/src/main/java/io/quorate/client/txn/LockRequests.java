@@ -29,21 +29,15 @@ public interface LockRequests {
    * Same, through the store of a lock whose primary key this client may not know. That store also
    * resolves the lock.
    */
-  default CompletableFuture<PrimaryState> checkAt(
-      TransactionId id, KeyRange lock, long pushAbove, long deadlineNanos) {
-    return unsupported();
-  }
+  CompletableFuture<PrimaryState> checkAt(
+      TransactionId id, KeyRange lock, long pushAbove, long deadlineNanos);
 
   /** Rolls a live transaction back at its primary. Fails if it is committed. Needs root. */
-  default CompletableFuture<Void> abort(TransactionId id, long deadlineNanos) {
-    return unsupported();
-  }
+  CompletableFuture<Void> abort(TransactionId id, long deadlineNanos);
 
   /** Resolves all locks of a decided transaction in the region of a key. Returns their number. */
-  default CompletableFuture<Integer> resolveInRegion(
-      TransactionId id, PrimaryState state, Bytes key, long deadlineNanos) {
-    return unsupported();
-  }
+  CompletableFuture<Integer> resolveInRegion(
+      TransactionId id, PrimaryState state, Bytes key, long deadlineNanos);
 
   /**
    * A request to reserve ranges of one region, see {@link RangeReserver}.
@@ -84,17 +78,7 @@ public interface LockRequests {
   }
 
   /** Waits for the reservation of the ranges. */
-  default CompletableFuture<Waited> reserve(Reserve request, long deadlineNanos) {
-    return unsupported();
-  }
-
-  /**
-   * For implementations that were written against an earlier release. Callers then wait and retry.
-   */
-  private static <T> CompletableFuture<T> unsupported() {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException("request not implemented"));
-  }
+  CompletableFuture<Waited> reserve(Reserve request, long deadlineNanos);
 
   /**
    * Resolves the locks of a decided transaction.

@@ -19,7 +19,6 @@ import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
 import io.quorate.model.Wire;
 import io.quorate.proto.CommitRequest;
@@ -83,7 +82,7 @@ public final class RegionTxnCalls implements CommitRequests {
 
   @Override
   public CompletableFuture<Long> current(long deadlineNanos) {
-    return regions.features().current(deadlineNanos).thenApply(OracleState::revision);
+    return regions.bounded(oracle.current(), deadlineNanos).thenApply(OracleState::revision);
   }
 
   @Override
@@ -108,26 +107,6 @@ public final class RegionTxnCalls implements CommitRequests {
   @Override
   public CompletableFuture<Void> confirmAuthorization() {
     return sender.caller().authorization().confirm(oracle.newestKnown().authRevision());
-  }
-
-  @Override
-  public boolean hasKeyOperations() {
-    return regions.features().has(Protocol.KEY_OPERATIONS);
-  }
-
-  @Override
-  public boolean hasLastAgentCommits() {
-    return regions.features().has(Protocol.LAST_AGENT_COMMITS);
-  }
-
-  @Override
-  public boolean hasWideLastAgents() {
-    return regions.features().has(Protocol.WIDE_LAST_AGENTS);
-  }
-
-  @Override
-  public CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
-    return regions.features().await(level, deadlineNanos);
   }
 
   @Override
@@ -205,17 +184,13 @@ public final class RegionTxnCalls implements CommitRequests {
 
   @Override
   public CompletableFuture<CommitEvent> atOnce(Head head, Part part, long deadlineNanos) {
-    PrewriteRequest body = TxnMessages.prewrite(
-            head, part, regions.features().has(Protocol.KEPT_LEASES))
-        .setAtOnce(true)
-        .build();
+    PrewriteRequest body = TxnMessages.prewrite(head, part).setAtOnce(true).build();
     return prewrite(part, body, /* writes= */ true, deadlineNanos);
   }
 
   @Override
   public CompletableFuture<CommitEvent> prewrite(Head head, Part part, long deadlineNanos) {
-    PrewriteRequest.Builder body =
-        TxnMessages.prewrite(head, part, regions.features().has(Protocol.KEPT_LEASES));
+    PrewriteRequest.Builder body = TxnMessages.prewrite(head, part);
     if (part.writes(head.id().primary())) {
       head.spans().forEach(span -> body.addSpans(Wire.range(span)));
     }

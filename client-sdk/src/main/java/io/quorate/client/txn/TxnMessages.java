@@ -28,23 +28,20 @@ import java.util.List;
 final class TxnMessages {
   private TxnMessages() {}
 
-  /** @param keptLeases whether the cluster can keep a lease that is not named */
-  static PrewriteRequest.Builder prewrite(Head head, Part part, boolean keptLeases) {
+  static PrewriteRequest.Builder prewrite(Head head, Part part) {
     PrewriteRequest.Builder body = PrewriteRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
         .setStartRevision(head.id().start())
         .setPrimary(head.id().primary().toByteString())
         .setTtlMs((int) head.ttlMillis());
-    part.writes()
-        .forEach(write -> body.addMutations(mutation(write, keptLeases && write.keepLease())));
+    part.writes().forEach(write -> body.addMutations(mutation(write)));
     part.reads().forEach(read -> body.addReads(Wire.range(read)));
     return body;
   }
 
   /** The placeholder of an append is not written. It only selects the region. */
   static PrewriteRequest lastAgent(Head head, Part part) {
-    PrewriteRequest.Builder body =
-        prewrite(head, part.keeping(write -> !write.isAppend()), /* keptLeases= */ true);
+    PrewriteRequest.Builder body = prewrite(head, part.keeping(write -> !write.isAppend()));
     for (KeyWrite write : part.writes()) {
       if (write.evaluated() instanceof TxnOp.Append append) {
         body.setAppend(Messages.append(append)).setAppendSub(write.sub());
@@ -57,7 +54,7 @@ final class TxnMessages {
         .build();
   }
 
-  private static TxnMutation mutation(KeyWrite write, boolean keepLease) {
+  private static TxnMutation mutation(KeyWrite write) {
     TxnMutation.Builder mutation = TxnMutation.newBuilder()
         .setKey(write.key().toByteString())
         .setSub(write.sub())
@@ -77,8 +74,8 @@ final class TxnMessages {
         : mutation
             .setPut(TxnPut.newBuilder()
                 .setValue(value.toByteString())
-                .setLease(keepLease ? 0 : write.lease())
-                .setKeepLease(keepLease)
+                .setLease(write.keepLease() ? 0 : write.lease())
+                .setKeepLease(write.keepLease())
                 .setTtlMs(write.ttlMillis())
                 .setKeepDeadline(write.keepDeadline()))
             .build();

@@ -18,7 +18,6 @@ import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
-import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.AppendRequest;
 import io.quorate.proto.CompareResult;
@@ -36,7 +35,6 @@ import io.quorate.proto.UpdateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Converts the values of the API to the messages of a region, and its responses to results. Pure.
@@ -159,28 +157,6 @@ public final class Messages {
         .setLease(kv.lease())
         .setTtlMs(kv.ttlMillis())
         .build();
-  }
-
-  public static int featureLevel(PutRequest put) {
-    if (put.getKeepDeadline()) {
-      return Protocol.KEPT_DEADLINES;
-    }
-    return put.getTtlMs() != 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
-  }
-
-  public static int featureLevel(UpdateRequest update) {
-    return update.getKeepDeadline() ? Protocol.KEPT_DEADLINES : Protocol.KEY_OPERATIONS;
-  }
-
-  public static int featureLevel(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .mapToInt(operation -> switch (operation.getKindCase()) {
-          case PUT -> featureLevel(operation.getPut());
-          case UPDATE -> featureLevel(operation.getUpdate());
-          case TXN -> featureLevel(operation.getTxn());
-          case RANGE, DELETE_RANGE, KIND_NOT_SET -> Protocol.FEATURE_LEVEL;
-        })
-        .reduce(Protocol.FEATURE_LEVEL, Math::max);
   }
 
   public static PutResult result(long revision, PutResponse message) {

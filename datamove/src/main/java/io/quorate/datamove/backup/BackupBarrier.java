@@ -40,13 +40,13 @@ final class BackupBarrier implements AutoCloseable {
    */
   static BackupBarrier ofRestore(QuorateClient client) {
     // Not the newest revision: in a namespace, that may be above those of the backup.
-    long oldest = new TargetHistory(client).lowestBarrier();
+
     return new BackupBarrier(
         BarrierKeeper.hold(
             client.placement().history(),
             Protocol.RESTORE_BARRIER,
             InboundCopies.barrierOwner(/* migration= */ false),
-            oldest,
+            TargetHistory.FIRST_REVISION,
             RESTORE_TTL),
         true);
   }

@@ -12,7 +12,6 @@ import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.RestoredSource;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.InboundCopy;
@@ -165,12 +164,6 @@ public final class NamespaceCopies {
    */
   private <T> T withSettings(
       String name, NamespaceSettings settings, Function<QuorateClient, T> copy) {
-    if (client.placement().oracle().current().join().featureLevel()
-        < Protocol.NAMESPACE_ISOLATION) {
-      T result = in(name, copy);
-      namespaces.set(name, settings).join();
-      return result;
-    }
     long quotaBefore = namespaces.show(name).join().getInfo().getSettings().getAuthQuotaBytes();
     setAuthQuota(name, AUTH_QUOTA_OF_RESTORE);
     T result;

@@ -31,7 +31,6 @@ import io.quorate.proto.InboundCopy.Phase;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +178,7 @@ public final class MigrationLoop {
         new LeaseCopies(source, client).release();
         return new Opened(Long.parseLong(open.get().value().toUtf8()), Duration.ZERO);
       }
-      awaitFeatureLevel();
+
       MigrationState state = state(client);
       BarrierKeeper barrier = holdHistory(client);
       Opened opened;
@@ -249,10 +248,6 @@ public final class MigrationLoop {
     OptionalLong held = CopyRun.migrationBarriers(client).stream()
         .mapToLong(HeldBarrier::getRevision)
         .min();
-    if (held.isEmpty()
-        && new TargetHistory(client).lowestBarrier() > TargetHistory.FIRST_REVISION) {
-      throw compacted();
-    }
     return BarrierKeeper.hold(
         cluster.placement().history(),
         Protocol.MIGRATION_BARRIER,
@@ -281,22 +276,6 @@ public final class MigrationLoop {
         .acquire(session, Duration.ofSeconds(2 * SESSION_SECONDS))
         .orElseThrow(() -> new BackupException(
             "another process migrates into this cluster: stop it first, it can be continued here"));
-  }
-
-  /** A cluster that has just started raises its level within seconds. */
-  private void awaitFeatureLevel() throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      long level = cluster.placement().oracle().current().join().featureLevel();
-      if (level >= Protocol.COPY_CHANGES) {
-        return;
-      }
-      if (System.nanoTime() - deadlineNanos > 0) {
-        throw new BackupException("the cluster has feature level " + level + ", a migration needs "
-            + Protocol.COPY_CHANGES + ": upgrade all stores and placement drivers");
-      }
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
-    }
   }
 
   private MigrationState state(QuorateClient client) {

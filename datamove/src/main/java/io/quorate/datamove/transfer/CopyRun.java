@@ -4,16 +4,13 @@ import io.quorate.api.Internal;
 import io.quorate.client.CopyClients;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.BarrierConflicts;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.proto.CopyChange;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.InboundCopy;
 import io.quorate.proto.InboundCopy.Phase;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -25,8 +22,6 @@ import java.util.function.Consumer;
  */
 @Internal
 public final class CopyRun implements AutoCloseable {
-  private static final Duration LEVEL_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration LEVEL_POLL = Duration.ofMillis(100);
 
   /** A run has at most 18 digits. */
   private static final long RUN_LIMIT = 1L << 59;
@@ -70,11 +65,6 @@ public final class CopyRun implements AutoCloseable {
       InboundCopy.Builder next,
       Consumer<String> progress) {
     Retries retries = new Retries(progress);
-    if (!reaches(target, Protocol.CLOSED_COPIES, retries)) {
-      progress.accept("warning: the cluster is below feature level " + Protocol.CLOSED_COPIES
-          + " and serves its keys while they are incomplete: keep its clients away");
-      return withoutClosing(target);
-    }
     InboundCopy own = next.setRun(new SecureRandom().nextLong(InboundCopies.ANY_RUN + 1, RUN_LIMIT))
         .build();
     retries.join(() -> target.placement().history().changeCopy(change(expected, own)));
@@ -85,19 +75,6 @@ public final class CopyRun implements AutoCloseable {
   public static CopyRun withoutClosing(QuorateClient target) {
     return new CopyRun(
         CopyClients.ofRun(target, InboundCopies.NO_RUN), InboundCopy.getDefaultInstance());
-  }
-
-  /** A cluster that has just started raises its level within seconds. */
-  static boolean reaches(QuorateClient target, int level, Retries retries) {
-    long deadlineNanos = System.nanoTime() + LEVEL_TIMEOUT.toNanos();
-    while (retries.join(target.placement().oracle()::current).featureLevel() < level) {
-      long supported = retries.join(target.placement()::members).getEnvelope().getFeatureLevel();
-      if (supported < level || System.nanoTime() - deadlineNanos > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(LEVEL_POLL.toNanos());
-    }
-    return true;
   }
 
   private static CopyChange change(InboundCopy expected, InboundCopy next) {

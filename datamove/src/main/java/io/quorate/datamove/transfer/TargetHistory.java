@@ -15,7 +15,6 @@ import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,15 +50,6 @@ public final class TargetHistory {
   /** @param client is served also while the namespace is closed */
   public TargetHistory(QuorateClient client) {
     this.client = client;
-  }
-
-  /** Returns the lowest revision at which PD accepts the barrier of a restore or migration. */
-  public long lowestBarrier() {
-    long compacted = client.placement().history().show().join().getCompacted();
-    return compacted <= FIRST_REVISION
-            || CopyRun.reaches(client, Protocol.LASTING_COPIES, new Retries(line -> {}))
-        ? FIRST_REVISION
-        : compacted;
   }
 
   /**

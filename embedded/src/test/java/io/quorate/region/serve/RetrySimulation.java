@@ -9,7 +9,6 @@ import io.quorate.client.call.RegionOperation;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
 import io.quorate.proto.NumberUpdate;
@@ -22,7 +21,6 @@ import io.quorate.proto.UpdateRequest;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.serve.call.RegionHostConfig;
-import io.quorate.region.storage.FeatureLevels;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +88,6 @@ class RetrySimulation {
       this.maxLockPause = maxLockPause;
       scheduler = new SimScheduler(seed);
       oracle = new SimOracle(scheduler, 0.02, 2 * MILLISECOND);
-      oracle.featureLevel = FeatureLevels.of(seed, Protocol.KEY_OPERATIONS);
       cluster = new SimRegions(
           scheduler, oracle, SimFaults.bad(), DISKS.next(), RegionHostConfig.defaults());
       keys = IntStream.range(0, KEYS)

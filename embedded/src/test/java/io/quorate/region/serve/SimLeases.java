@@ -197,11 +197,6 @@ final class SimLeases {
     }
 
     @Override
-    public long featureLevel() {
-      return oracle.featureLevel;
-    }
-
-    @Override
     public long now() {
       return scheduler.nanos();
     }

@@ -276,21 +276,6 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
         response -> new CommitEvent.Prewritten(part.number()));
   }
 
-  @Override
-  public boolean hasKeyOperations() {
-    return true;
-  }
-
-  @Override
-  public boolean hasLastAgentCommits() {
-    return true;
-  }
-
-  @Override
-  public boolean hasWideLastAgents() {
-    return true;
-  }
-
   private static PrewriteRequest.Builder prewrite(Head head, Part part) {
     PrewriteRequest.Builder body = PrewriteRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
@@ -538,5 +523,22 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
         .exceptionallyCompose(failure -> cause(failure) instanceof SimWire.Spanning
             ? CompletableFuture.completedFuture(new CommitEvent.Moved(part.number(), List.of()))
             : CompletableFuture.failedFuture(failure));
+  }
+
+  @Override
+  public CompletableFuture<PrimaryState> checkAt(
+      TransactionId id, KeyRange lock, long pushAbove, long deadlineNanos) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("not simulated"));
+  }
+
+  @Override
+  public CompletableFuture<Void> abort(TransactionId id, long deadlineNanos) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("not simulated"));
+  }
+
+  @Override
+  public CompletableFuture<Integer> resolveInRegion(
+      TransactionId id, PrimaryState state, Bytes key, long deadlineNanos) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("not simulated"));
   }
 }

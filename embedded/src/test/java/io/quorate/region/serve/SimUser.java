@@ -7,6 +7,7 @@ import io.quorate.auth.User;
 import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.OracleState;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.etcd.auth.Permission;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +61,7 @@ final class SimUser implements AuthView.Source {
         oracle.revision(),
         0,
         oracle.authRevision,
-        oracle.featureLevel,
+        Protocol.FEATURE_LEVEL_MAX,
         oracle.state().term());
   }
 

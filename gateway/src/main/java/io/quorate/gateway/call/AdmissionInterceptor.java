@@ -26,7 +26,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
   private final LongSupplier rate;
   private final Semaphore waitingBytes;
   private final Semaphore forwardedBytes = new Semaphore(FORWARDED_BYTES_MAX);
-  private final BooleanSupplier storesKnowFlows;
+
   private final FairGate gate;
   private final Tenants tenants;
   private final Executor starts;
@@ -65,13 +64,8 @@ public final class AdmissionInterceptor implements ServerInterceptor {
    * @param starts starts calls that have waited: the thread that admits one is inside another call
    */
   public AdmissionInterceptor(
-      LongSupplier rate,
-      long waitingBytesMax,
-      BooleanSupplier storesKnowFlows,
-      FairGate gate,
-      Tenants tenants,
-      Executor starts) {
-    this.storesKnowFlows = storesKnowFlows;
+      LongSupplier rate, long waitingBytesMax, FairGate gate, Tenants tenants, Executor starts) {
+
     this.rate = rate;
     this.waitingBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, waitingBytesMax));
     this.gate = gate;
@@ -228,7 +222,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
 
     /** Leaves the call's share to the store if it can. Returns whether the call may start now. */
     private synchronized boolean forward(String name) {
-      if (!writesOneKey || !storesKnowFlows.getAsBoolean()) {
+      if (!writesOneKey) {
         return false;
       }
       CallMemory.current().setFlow(name.substring(0, Math.min(name.length(), FLOW_LENGTH_MAX)));

@@ -16,7 +16,6 @@ import io.quorate.gateway.large.Throttle;
 import io.quorate.memory.MemoryPool;
 import io.quorate.model.Batcher;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.proto.etcd.RangeResponse;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +109,7 @@ final class LargeRange {
         options.limit() == 0 ? Long.MAX_VALUE - 1 : Math.min(options.limit(), Long.MAX_VALUE - 1);
     AtomicLong found = new AtomicLong();
     CompletableFuture<Void> read;
-    if (storesReturnPages(options)) {
+    if (options.target() == SortTarget.KEY || options.inKeyOrder()) {
       // One more key than the limit shows whether there are further keys.
       read = forEachPage(client.pages(keys, options.withLimit(limit + 1)), response, page -> {
         long wanted = Math.min(page.size(), limit - found.getAndAdd(page.size()));
@@ -125,13 +124,6 @@ final class LargeRange {
           .thenRunAsync(sorted::finish, response.executor());
     }
     return read.thenApply(done -> new Appended(Math.min(found.get(), limit), found.get() > limit));
-  }
-
-  /** Returns whether every store can read pages in the requested order. */
-  private boolean storesReturnPages(RangeOptions options) {
-    return options.inKeyOrder()
-        || (options.target() == SortTarget.KEY
-            && client.placement().oracle().newestKnown().featureLevel() >= Protocol.REVERSE_READS);
   }
 
   private static void appendInParts(

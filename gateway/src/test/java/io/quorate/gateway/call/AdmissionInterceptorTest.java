@@ -40,7 +40,7 @@ class AdmissionInterceptorTest {
   private String tenant = "";
   private final List<String> flows = new ArrayList<>();
   private long rate;
-  private boolean storesKnowFlows;
+
   private Server server;
   private ManagedChannel channel;
 
@@ -57,12 +57,8 @@ class AdmissionInterceptorTest {
       }
     });
     builder.intercept(new AdmissionInterceptor(
-        () -> rate,
-        WAITING_BYTES,
-        () -> storesKnowFlows,
-        gate,
-        (caller, client) -> tenant,
-        starts::add));
+        () -> rate, WAITING_BYTES, gate, (caller, client) -> tenant, starts::add));
+
     builder.intercept(new MemoryGate(RequestMemory.ofHeap()));
     server = builder.build().start();
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
@@ -111,7 +107,7 @@ class AdmissionInterceptorTest {
 
   @Test
   void putsNameTheirFlowAndWaitHereOnlyBeyondTheLimit() {
-    storesKnowFlows = true;
+
     int bytes = AdmissionInterceptor.FORWARDED_BYTES_MAX / 5;
     for (int round = 0; round < 2; round++) {
       flows.clear();

@@ -2,7 +2,6 @@ package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthImage;
-import io.quorate.model.Protocol;
 import io.quorate.proto.AdministerRequest;
 
 /**
@@ -20,7 +19,7 @@ public record ChangeAuth(AdministerRequest change) implements PlacementRecord {
           "quorate: this name selects a namespace: add the user there, with --namespace");
     }
     AuthChange.Result result = AuthChange.apply(image.auth(), change);
-    AuthImage next = image.featureLevel() >= Protocol.EARLIER_AUTH_NONCES
+    AuthImage next = image.featureLevel() >= ReplayLevels.EARLIER_AUTH_NONCES
         ? result.image()
         : result.image().withoutEarlierNonces();
     return result.refusal().isEmpty()

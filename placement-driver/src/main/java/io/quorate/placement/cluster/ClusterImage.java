@@ -2,7 +2,6 @@ package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.User;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
@@ -154,10 +153,8 @@ public record ClusterImage(
 
   /** Returns what the stores keep for a rebuild. It changes rarely. */
   public ClusterCounters counters() {
-    ClusterCounters.Builder counters = ClusterCounters.newBuilder();
-    if (featureLevel >= Protocol.LASTING_COPIES) {
-      counters.setCopies(UnfinishedCopies.of(this));
-    }
+    ClusterCounters.Builder counters =
+        ClusterCounters.newBuilder().setCopies(UnfinishedCopies.of(this));
     if (settings.getVersion() != 0) {
       counters.setSettings(settings);
     }

@@ -1,7 +1,6 @@
 package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthError;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.NamespaceInfo;
 import java.util.Optional;
@@ -19,7 +18,7 @@ public record InNamespace(int namespace, PlacementRecord change) implements Plac
     ClusterImage own = result.image();
     long quota = NamespaceTable.authQuota(info.get());
     if (change instanceof ChangeAuth
-        && image.featureLevel() >= Protocol.NAMESPACE_ISOLATION
+        && image.featureLevel() >= ReplayLevels.AUTH_QUOTAS
         && own.auth().bytes() > Math.max(quota, image.in(namespace).auth().bytes())) {
       return ReplayResult.refused(
           image,

@@ -2,7 +2,6 @@ package io.quorate.placement.cluster;
 
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -96,13 +95,10 @@ public record RestoreCluster(
     this(clusterId, featureLevel, lastStoreId, lastId, marks, stores, 0);
   }
 
-  /**
-   * Returns the record with the namespaces up to this id. One of them proves that the cluster had
-   * their feature level.
-   */
+  /** Returns the record with the namespaces up to this id. */
   public RestoreCluster withNamespaces(int last) {
-    long level = last == 0 ? featureLevel : Math.max(featureLevel, Protocol.NAMESPACES);
-    return new RestoreCluster(clusterId, level, lastStoreId, lastId, marks, stores, last);
+
+    return new RestoreCluster(clusterId, featureLevel, lastStoreId, lastId, marks, stores, last);
   }
 
   @Override

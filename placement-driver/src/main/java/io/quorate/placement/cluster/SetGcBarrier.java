@@ -1,6 +1,5 @@
 package io.quorate.placement.cluster;
 
-import io.quorate.model.Protocol;
 import io.quorate.placement.history.GcBarrier;
 
 /**
@@ -40,7 +39,7 @@ public record SetGcBarrier(GcBarrier gcBarrier) implements PlacementRecord {
           image, GcBarrier.MAX_BARRIERS + " GC barriers already exist: release one first");
     }
     boolean onlyStopsCollection =
-        gcBarrier.isOfInboundCopy() && image.featureLevel() >= Protocol.LASTING_COPIES;
+        gcBarrier.isOfInboundCopy() && image.featureLevel() >= ReplayLevels.LASTING_COPIES;
     if (gcBarrier.revision() < image.marks().compacted() && !onlyStopsCollection) {
       return ReplayResult.refused(
           image,

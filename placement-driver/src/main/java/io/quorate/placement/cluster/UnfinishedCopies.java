@@ -47,7 +47,7 @@ final class UnfinishedCopies {
 
   /** Gives each closed namespace the GC barrier that a recovery has deleted. */
   static ClusterImage protect(ClusterImage image) {
-    if (image.featureLevel() < Protocol.LASTING_COPIES) {
+    if (image.featureLevel() < ReplayLevels.LASTING_COPIES) {
       return image;
     }
     ClusterImage next = image;

@@ -18,8 +18,6 @@ public final class PlacementMetrics {
   private final MeterRegistry registry;
   private final Counter revisions;
   private final Counter oracleRequests;
-  /** The same value under its former name. */
-  private final Counter deprecatedOracleRequests;
 
   private final Counter oracleRefusals;
   private final DistributionSummary oracleBatch;
@@ -42,9 +40,6 @@ public final class PlacementMetrics {
         .register(registry);
     oracleRequests = Counter.builder("quorate.pd.oracle.requests")
         .description("successful revision requests")
-        .register(registry);
-    deprecatedOracleRequests = Counter.builder("quorate.pd.oracle.asks")
-        .description("deprecated: quorate.pd.oracle.requests")
         .register(registry);
     oracleRefusals = Counter.builder("quorate.pd.oracle.refusals")
         .description("rejected revision requests")
@@ -109,7 +104,6 @@ public final class PlacementMetrics {
 
   public void onResponse(int requestCount, long numbers) {
     oracleRequests.increment(requestCount);
-    deprecatedOracleRequests.increment(requestCount);
     revisions.increment((double) numbers);
   }
 

@@ -42,7 +42,7 @@ record GroupEvents(
   @Override
   public void onImage() {
     group.registry().onImage();
-    if (group.machine().image().featureLevel() >= Protocol.CLUSTER_EPOCHS) {
+    if (group.machine().image().featureLevel() >= Protocol.FEATURE_LEVEL_MIN) {
       // This also enables the summaries of truncated logs.
       new LostLogStore(database).enable();
     }

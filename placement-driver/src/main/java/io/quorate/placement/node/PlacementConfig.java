@@ -223,7 +223,7 @@ public record PlacementConfig(
         dataDir,
         1,
         List.of(),
-        Protocol.FEATURE_LEVEL,
+        Protocol.FEATURE_LEVEL_MIN,
         Duration.ofSeconds(1),
         Duration.ofMillis(100),
         OracleLimits.defaults(),

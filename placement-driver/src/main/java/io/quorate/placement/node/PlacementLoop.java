@@ -105,6 +105,10 @@ final class PlacementLoop implements AutoCloseable {
     if (!group.log().leadership().leading()) {
       return;
     }
+    if (image.isFounded() && image.featureLevel() < Protocol.FEATURE_LEVEL_MIN) {
+      levels.tick();
+      return;
+    }
     group.oracle().tick();
     group.registry().tick();
     recovery.tick();

@@ -8,8 +8,10 @@ import io.quorate.auth.Callers;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.ParseGuard;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.ProposalResult;
+import io.quorate.placement.cluster.UpgradeRule;
 import io.quorate.placement.metrics.PlacementMetrics;
 import io.quorate.placement.node.admin.AdminService;
 import io.quorate.placement.node.admin.HistoryHost;
@@ -146,7 +148,8 @@ final class PlacementNodeAssembly {
     HistoryHost history = history(group, metrics);
     RecoveryHost recovery =
         new RecoveryHost(group, new EpochHost(group, restore()), System::nanoTime);
-    FeatureLevelHost levels = new FeatureLevelHost(group, others, System::nanoTime);
+    FeatureLevelHost levels =
+        new FeatureLevelHost(group, others, System::nanoTime, failure::complete);
     MemberDiskLoop disks = openDiskLoop(identity, addresses, space, host, log);
     MemberJoinLoop join = new MemberJoinLoop(config, identity, host, log, others, addresses);
     open.push(join);
@@ -163,7 +166,7 @@ final class PlacementNodeAssembly {
         placementService(group, recovery, levels, health, disks, join),
         members,
         serverService(group, members, health, schedules, scheduling),
-        recoveryService(group, recovery, levels, passwords),
+        recoveryService(group, recovery, passwords),
         new AdminService(group, schedules, recovery::explainElection),
         new LoadService(group, loads),
         new HistoryService(config, group, history, System::currentTimeMillis));
@@ -238,7 +241,22 @@ final class PlacementNodeAssembly {
       refuseCopy(identity.identity());
     }
     refuseDiverged(identity, addresses);
+    refuseOldMembers(identity, addresses);
     return addresses;
+  }
+
+  /** Runs before the database is opened, so that a mistaken rolling upgrade changes nothing. */
+  private void refuseOldMembers(MemberIdentityStore identity, MemberAddresses addresses) {
+    Identity own = identity.identity();
+    if (own.cluster().isEmpty() || identity.level() >= Protocol.FEATURE_LEVEL_MIN) {
+      return;
+    }
+    others.states(own.member(), addresses.of(own.knownVoters())).forEach((id, other) -> {
+      if (other.getMemberId() == id
+          && other.getEnvelope().getFeatureLevel() < Protocol.FEATURE_LEVEL_MIN) {
+        throw new PlacementStartException(UpgradeRule.refusal("PD " + id));
+      }
+    });
   }
 
   /**
@@ -276,12 +294,9 @@ final class PlacementNodeAssembly {
   }
 
   private RecoveryService recoveryService(
-      PlacementGroup group,
-      RecoveryHost recovery,
-      FeatureLevelHost levels,
-      PasswordHost passwords) {
+      PlacementGroup group, RecoveryHost recovery, PasswordHost passwords) {
     return new RecoveryService(
-        group, recovery, levels, group.registry().disconnectedAfter(), hash(passwords));
+        group, recovery, group.registry().disconnectedAfter(), hash(passwords));
   }
 
   private HistoryHost history(PlacementGroup group, PlacementMetrics metrics) {

@@ -3,7 +3,6 @@ package io.quorate.placement.oracle;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.ExtendRevisions;
 import io.quorate.placement.cluster.PlacementCodec;
@@ -365,10 +364,7 @@ public final class OracleHost {
       }
       from = window;
       extendingTerm = from.term();
-      // Below this level a new leader that skips a large reserve would make all retries fail.
-      if (image.get().featureLevel() >= Protocol.LASTING_RETRIES) {
-        reserve = reserve.next(limits.windowSize(), from.counter(), nanoTime.getAsLong());
-      }
+      reserve = reserve.next(limits.windowSize(), from.counter(), nanoTime.getAsLong());
       bound = Math.max(from.bound(), from.counter() + reserve.size());
     }
     Futures.onComplete(

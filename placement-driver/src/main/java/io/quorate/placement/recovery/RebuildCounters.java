@@ -48,7 +48,7 @@ public record RebuildCounters(List<StoreStats> stores, List<KeyRange> ranges) {
     Map<Integer, InboundCopy> closed = closed();
     return new RestoreCluster(
         record.clusterId(),
-        settings().isPresent() ? Protocol.CLUSTER_SETTINGS : Protocol.LASTING_COPIES,
+        settings().isPresent() ? Protocol.CLUSTER_SETTINGS : Protocol.FEATURE_LEVEL_MIN,
         Math.max(
             record.lastStoreId(), greatest(ClusterCounters::getLastStoreId) + SkippedIds.STORES),
         Math.max(

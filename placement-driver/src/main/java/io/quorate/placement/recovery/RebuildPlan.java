@@ -80,7 +80,7 @@ public record RebuildPlan(
     long bound = reported.revision() + REVISION_MARGIN;
     RestoreCluster record = new RestoreCluster(
         reported.clusterId(),
-        Protocol.FEATURE_LEVEL,
+        Protocol.FEATURE_LEVEL_MIN,
         all.stream().mapToLong(StoreId::value).max().orElse(0),
         Math.min(ID_MAX - 1, lastId + SkippedIds.REGIONS),
         marks(bound, reported.compacted()),

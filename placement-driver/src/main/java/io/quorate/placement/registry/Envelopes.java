@@ -48,6 +48,10 @@ public final class Envelopes {
           "the request uses protocol version " + envelope.getProtocolVersion()
               + ", this PD supports version " + Protocol.VERSION + ": upgrade PD first");
     }
+    Optional<PlacementError> old = refusalOfOldRelease(envelope);
+    if (old.isPresent()) {
+      return old;
+    }
     if (!image.isFounded()) {
       return error(
           PlacementError.Code.UNAVAILABLE,
@@ -59,6 +63,9 @@ public final class Envelopes {
           "this PD belongs to cluster " + Long.toHexString(image.clusterId())
               + ", the request is for cluster " + Long.toHexString(envelope.getClusterId())
               + ": check --pd, or the data directory");
+    }
+    if (image.featureLevel() < Protocol.FEATURE_LEVEL_MIN) {
+      return error(PlacementError.Code.UNAVAILABLE, "the cluster is being upgraded: retry");
     }
     if (ClusterEpochs.conflict(envelope.getEpoch(), image.epoch().identity())) {
       return error(
@@ -94,6 +101,15 @@ public final class Envelopes {
               + Advice.NEW_DIRECTORY);
     }
     return Optional.empty();
+  }
+
+  /** Returns the refusal for a client, gateway or store of release 0.8 or older. */
+  public static Optional<PlacementError> refusalOfOldRelease(Envelope envelope) {
+    return envelope.getFeatureLevel() >= Protocol.FEATURE_LEVEL_MIN
+        ? Optional.empty()
+        : error(
+            PlacementError.Code.INVALID,
+            "this program uses Quorate 0.8 or older, and the cluster needs 0.9 or later: upgrade the program");
   }
 
   private static Optional<PlacementError> unknownStore(boolean retired, String message) {

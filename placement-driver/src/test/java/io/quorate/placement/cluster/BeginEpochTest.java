@@ -3,7 +3,6 @@ package io.quorate.placement.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.ClusterEpochs;
-import io.quorate.model.Protocol;
 import io.quorate.placement.history.GcBarrier;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.ChangeNamespaceRequest;
@@ -18,7 +17,7 @@ class BeginEpochTest {
 
   private final ClusterImage snapshot = after(
       ClusterImage.EMPTY,
-      new InitCluster(1, Protocol.CLUSTER_EPOCHS),
+      new InitCluster(1, 14),
       new ExtendRevisions(500),
       create("kept"),
       new SetGcBarrier(BARRIER),

@@ -45,8 +45,8 @@ class ChangeAuthTest {
   }
 
   @Test
-  void besideOlderMembersOnlyTheLastChangeIsRemembered() {
-    ClusterImage image = afterChanges(Protocol.NAMESPACES, 2);
+  void inAnOlderLogOnlyTheLastChangeIsRemembered() {
+    ClusterImage image = afterChanges(ReplayLevels.EARLIER_AUTH_NONCES - 1, 2);
     assertThat(isRefused(image, addRole(2))).isFalse();
     assertThat(isRefused(image, addRole(1))).isTrue();
   }

@@ -2,7 +2,6 @@ package io.quorate.placement.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Protocol;
 import io.quorate.placement.history.GcBarrier;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.CopyChange;
@@ -15,7 +14,7 @@ class ChangeCopyTest {
   private static final InboundCopy NONE = InboundCopy.getDefaultInstance();
 
   private final ClusterImage closed = ClusterImage.EMPTY
-      .withFeatureLevel(Protocol.CLOSED_COPIES)
+      .withFeatureLevel(14)
       .with(barrier("restore@1"))
       .image()
       .with(barrier("other@1"))

@@ -75,7 +75,7 @@ class HistoryRulesTest {
   @Test
   void onlyARestoreOrMigrationLowersTheSafePoint() {
     ClusterImage old = AT_100.with(new Compact(50, 1)).image();
-    ClusterImage image = old.withFeatureLevel(Protocol.LASTING_COPIES);
+    ClusterImage image = old.withFeatureLevel(Protocol.FEATURE_LEVEL_MIN);
     for (String name : List.of("restore@1", "migration@1")) {
       assertThat(image.with(new SetGcBarrier(barrier(name, 1))).image().gcSafePoint())
           .isOne();

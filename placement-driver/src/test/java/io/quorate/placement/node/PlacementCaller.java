@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class PlacementCaller implements AutoCloseable {
   private final ManagedChannel channel;
   private final long clusterId;
-  private int featureLevel;
+  private int featureLevel = Protocol.FEATURE_LEVEL_MIN;
   private @Nullable StreamObserver<OracleRequest> oracle;
   private final BlockingQueue<OracleResponse> numbers = new LinkedBlockingQueue<>();
   private long requests;
@@ -39,7 +39,7 @@ final class PlacementCaller implements AutoCloseable {
     this.clusterId = clusterId;
   }
 
-  /** Lets the caller's stores report this level; by default they report none. */
+  /** Lets the caller's stores report this level; by default they report the lowest. */
   void setFeatureLevel(int supported) {
     featureLevel = supported;
   }

@@ -122,7 +122,7 @@ class PlacementNodeIT {
 
       OracleResponse current = caller.request(0, 0);
       assertThat(current.getAnswers(0).getRevision()).isEqualTo(1);
-      assertThat(current.getFeatureLevel()).isEqualTo(1);
+      assertThat(current.getFeatureLevel()).isEqualTo(Protocol.FEATURE_LEVEL_MIN);
       assertThat(caller.request(1, 1).getAnswers(0).getRevision()).isEqualTo(2);
       assertThat(caller.request(10, 2).getAnswers(0).getRevision()).isEqualTo(12);
       assertThat(caller.request(0, 12).getAnswers(0).getRevision()).isEqualTo(12);
@@ -141,7 +141,9 @@ class PlacementNodeIT {
       for (int store = 1; store <= 2; store++) {
         caller.setFeatureLevel(Protocol.FEATURE_LEVEL_MAX - store + 1);
         caller.join(0, 100 + store, "h" + store);
-        assertThat(node.image().featureLevel()).as("an older store may follow").isEqualTo(1);
+        assertThat(node.image().featureLevel())
+            .as("an older store may follow")
+            .isEqualTo(Protocol.FEATURE_LEVEL_MIN);
         caller.heartbeat(store, 100 + store, List.of());
       }
     }

@@ -27,7 +27,7 @@ class RebuildCountersTest {
       new RestoreCluster(1, 1, 3, 9, new ClusterImage.Marks(7, 6, 7, 7), List.of());
 
   private final ClusterImage first =
-      ClusterImage.EMPTY.with(new InitCluster(1, Protocol.CLUSTER_EPOCHS)).image();
+      ClusterImage.EMPTY.with(new InitCluster(1, 14)).image();
   private final ClusterImage restored =
       first.with(new BeginEpoch(7, 1_000, 0, 0)).image();
 
@@ -92,7 +92,7 @@ class RebuildCountersTest {
   @Test
   void theNewestStoreDecidesWhetherARestoreIsUnfinished() {
     ClusterImage before =
-        first.with(new RaiseFeatureLevel(Protocol.LASTING_COPIES)).image();
+        first.with(new RaiseFeatureLevel(Protocol.FEATURE_LEVEL_MIN)).image();
     ClusterImage closed = entering(before, InboundCopy.Phase.COPYING);
     ClusterImage opened = entering(closed, InboundCopy.Phase.OPEN);
 

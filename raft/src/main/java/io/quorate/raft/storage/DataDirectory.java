@@ -197,9 +197,9 @@ public final class DataDirectory implements AutoCloseable {
    */
   public synchronized void writeIdentity(byte[] content) {
     try {
-      long level = read(identityFile).map(LevelledIdentity::level).orElse(0L);
+
       DurableFile.replace(
-          identityFile, new LevelledIdentity(new String(content, ISO_8859_1), level).encode());
+          identityFile, new LevelledIdentity(new String(content, ISO_8859_1), level()).encode());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -220,6 +220,15 @@ public final class DataDirectory implements AutoCloseable {
         DurableFile.replace(identityFile, new LevelledIdentity(stored.text(), level).encode());
       }
       recorded = Math.max(level, stored.level());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the recorded feature level; 0 if there is none. */
+  public synchronized long level() {
+    try {
+      return read(identityFile).map(LevelledIdentity::level).orElse(0L);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

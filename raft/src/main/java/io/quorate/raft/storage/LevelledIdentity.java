@@ -50,7 +50,7 @@ record LevelledIdentity(String text, long level) {
 
   byte[] encode() {
     String barrier =
-        level >= Protocol.GUARDED_DIRECTORIES ? "format=2 (feature level " + level + ")\n" : "";
+        level >= Protocol.FEATURE_LEVEL_MIN ? "format=2 (feature level " + level + ")\n" : "";
     return (level == 0 ? text : text + comment(level) + barrier).getBytes(ISO_8859_1);
   }
 

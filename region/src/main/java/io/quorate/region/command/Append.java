@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
@@ -18,10 +17,6 @@ import java.util.function.ObjLongConsumer;
  * @param ttlMillis time to live; 0 for none
  */
 public record Append(Bytes prefix, Bytes from, Bytes value, long ttlMillis) implements Command {
-  @Override
-  public int featureLevel() {
-    return Protocol.KEY_OPERATIONS;
-  }
 
   /** Returns the key at a revision. */
   public Bytes key(long revision) {

@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -16,10 +15,6 @@ import java.util.function.ObjLongConsumer;
  * @param compacted compacted revision
  */
 public record BelowCompacted(KeyRange range, long compacted) implements Operation {
-  @Override
-  public int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
-  }
 
   @Override
   public OperationType type() {

@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -14,10 +13,6 @@ import java.util.function.ObjLongConsumer;
  * @param previous whether to return the deleted versions
  */
 public record DeleteRange(KeyRange range, boolean previous) implements Command {
-  @Override
-  public int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
-  }
 
   @Override
   public OperationType type() {

@@ -46,11 +46,6 @@ public record Erase(List<Entry> entries) implements Command {
   }
 
   @Override
-  public int featureLevel() {
-    return Protocol.CLOSED_COPIES;
-  }
-
-  @Override
   public OperationType type() {
     return OperationType.ERASE;
   }

@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.Version;
@@ -44,11 +43,6 @@ public record Import(List<Entry> entries) implements Command {
   public KeyRange span() {
     return new KeyRange(
         entries.get(0).key(), entries.get(entries.size() - 1).key().next());
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.WHOLE_RANGES;
   }
 
   @Override

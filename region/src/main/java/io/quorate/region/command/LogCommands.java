@@ -1,6 +1,5 @@
 package io.quorate.region.command;
 
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import java.util.List;
 
@@ -14,23 +13,21 @@ import java.util.List;
 public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand> commands)
     implements RegionEntry {
   /**
-   * Rule version of all entries from feature level {@link Protocol#LATE_MESSAGE_RULES} on. A commit
-   * that leaves no version of its primary key leaves a dedupe record, and a repeated rollback keeps
-   * the record of the first one.
+   * Rule version of all new entries. A commit that leaves no version of its primary key leaves a
+   * dedupe record, and a repeated rollback keeps the record of the first one.
    */
   public static final int LATE_MESSAGE_RULES = 5;
 
   /**
-   * Rule version of entries with a limited read in descending key order, from feature level
-   * {@link Protocol#REVERSE_READS}. Only the keys that it returns count against the size of the
-   * response.
+   * Rule version of entries of release 0.7 with a limited read in descending key order. Only the
+   * keys that it returns count against the size of the response.
    */
   public static final int REVERSE_READ_RULES = 4;
 
-  /** Rule version of entries with a command of feature level {@link Protocol#KEY_OPERATIONS}. */
+  /** Rule version of older entries with times to live, updates, appends or later commands. */
   public static final int KEY_OPERATION_RULES = 3;
 
-  /** Rule version of all other entries: writes have idempotency keys. */
+  /** Rule version of all other older entries: writes have idempotency keys. */
   public static final int RULES = 2;
 
   /** Rule version of earlier builds, without idempotency keys. */
@@ -40,29 +37,9 @@ public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand
     commands = List.copyOf(commands);
   }
 
-  /** Creates the entry that a leader proposes in a cluster with the given feature level. */
-  public static LogCommands of(RegionEpoch epoch, List<LoggedCommand> commands, long featureLevel) {
-    if (featureLevel >= Protocol.LATE_MESSAGE_RULES) {
-      return new LogCommands(LATE_MESSAGE_RULES, epoch, commands);
-    }
-    if (featureLevel >= Protocol.REVERSE_READS) {
-      for (LoggedCommand logged : commands) {
-        if (logged.command() instanceof Txn txn && txn.hasLimitedReverseRead()) {
-          return new LogCommands(REVERSE_READ_RULES, epoch, commands);
-        }
-      }
-    }
-    return of(epoch, commands);
-  }
-
-  /** Creates an entry with the lowest rule version that its commands need. */
+  /** Creates the entry that a leader proposes. */
   public static LogCommands of(RegionEpoch epoch, List<LoggedCommand> commands) {
-    for (LoggedCommand logged : commands) {
-      if (logged.command().featureLevel() >= Protocol.KEY_OPERATIONS) {
-        return new LogCommands(KEY_OPERATION_RULES, epoch, commands);
-      }
-    }
-    return new LogCommands(RULES, epoch, commands);
+    return new LogCommands(LATE_MESSAGE_RULES, epoch, commands);
   }
 
   @Override

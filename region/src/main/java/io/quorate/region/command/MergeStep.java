@@ -1,7 +1,6 @@
 package io.quorate.region.command;
 
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -121,7 +120,7 @@ public sealed interface MergeStep extends RegionEntry {
 
   /**
    * Commits a merge after which the region registers each lease again before it puts a key under
-   * it. Replaces {@link Commit} from feature level {@link Protocol.RENEWED_REGISTRATIONS} on.
+   * it. Only logs of release 0.7 and older hold a plain {@link Commit}.
    */
   record CommitRenewing(long generation) implements MergeStep {
     @Override

@@ -12,9 +12,6 @@ import java.util.function.ObjLongConsumer;
 public interface OperationProperties {
   OperationType type();
 
-  /** Returns the feature level from which every replica can apply the operation. */
-  int featureLevel();
-
   /** Estimates the size in a log entry, in bytes. Limits batches and queues. */
   int weight();
 

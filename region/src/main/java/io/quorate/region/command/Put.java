@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.TxnValidation;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
@@ -54,14 +53,6 @@ public record Put(
       boolean ignoreValue,
       boolean ignoreLease) {
     this(key, value, lease, previous, ignoreValue, ignoreLease, 0);
-  }
-
-  @Override
-  public int featureLevel() {
-    if (keepDeadline) {
-      return Protocol.KEPT_DEADLINES;
-    }
-    return ttlMillis > 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
   }
 
   public static Put of(Bytes key, Bytes value) {

@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.RangeQuery;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,10 +13,6 @@ import java.util.function.ObjLongConsumer;
  * @param query the result is never split into pages
  */
 public record Read(RangeQuery query) implements Operation {
-  @Override
-  public int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
-  }
 
   @Override
   public OperationType type() {

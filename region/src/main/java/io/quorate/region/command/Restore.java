@@ -73,14 +73,6 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
   }
 
   @Override
-  public int featureLevel() {
-    if (kvs.stream().anyMatch(kv -> kv.version().ttlMillis() > 0)) {
-      return Protocol.KEY_OPERATIONS;
-    }
-    return newestWins ? Protocol.COPY_CHANGES : Protocol.FEATURE_LEVEL;
-  }
-
-  @Override
   public OperationType type() {
     return OperationType.RESTORE;
   }

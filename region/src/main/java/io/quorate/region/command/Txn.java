@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,17 +79,6 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
       }
     }
     return true;
-  }
-
-  @Override
-  public int featureLevel() {
-    int level = Protocol.FEATURE_LEVEL;
-    for (List<Operation> branch : List.of(success, failure)) {
-      for (Operation operation : branch) {
-        level = Math.max(level, operation.featureLevel());
-      }
-    }
-    return level;
   }
 
   /** Returns whether a read in any branch {@linkplain Read#endsEarlyInReverse ends early}. */

@@ -3,7 +3,6 @@ package io.quorate.region.command;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
-import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.Version;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,11 +19,6 @@ public record Update(Bytes key, NumberChange change, boolean keepDeadline, long 
   /** Creates an update that starts the time to live again. */
   public Update(Bytes key, NumberChange change) {
     this(key, change, false, 0);
-  }
-
-  @Override
-  public int featureLevel() {
-    return keepDeadline ? Protocol.KEPT_DEADLINES : Protocol.KEY_OPERATIONS;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.quorate.region.consistency;
 
-import io.quorate.model.Protocol;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.EntryResult;
@@ -8,7 +7,6 @@ import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.serve.call.LogFailures;
 import io.quorate.region.storage.RegionChecksum;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChecksumProposer {
   private final ReplicatedLog<EntryResult> raft;
   private final ConsistencyChecker checker;
-  private final LongSupplier featureLevel;
+
   private @Nullable Comparison comparing;
 
   /** A comparison of all replicas, proposed by the leader in this term. */
@@ -27,10 +25,8 @@ public final class ChecksumProposer {
     }
   }
 
-  /** @param featureLevel returns that of the cluster */
-  public ChecksumProposer(
-      ReplicatedLog<EntryResult> raft, ConsistencyChecker checker, LongSupplier featureLevel) {
-    this.featureLevel = featureLevel;
+  public ChecksumProposer(ReplicatedLog<EntryResult> raft, ConsistencyChecker checker) {
+
     this.raft = raft;
     this.checker = checker;
   }
@@ -49,8 +45,8 @@ public final class ChecksumProposer {
   }
 
   private CompletableFuture<RegionChecksum.Sum> compare(long revision, long term) {
-    boolean full = featureLevel.getAsLong() >= Protocol.FULL_CHECKSUMS;
-    return raft.propose(ControlCodec.encode(new ComputeChecksum(revision, full)), term)
+
+    return raft.propose(ControlCodec.encode(new ComputeChecksum(revision, /* full= */ true)), term)
         .thenCompose(result -> checker.at(result.index()))
         .thenCompose(
             sum -> raft.propose(ControlCodec.encode(ConsistencyChecker.toVerify(sum)), term)

@@ -1,7 +1,6 @@
 package io.quorate.region.engine;
 
 import io.quorate.model.Peer;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -11,7 +10,6 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.host.QuorumRecovery.VoteState;
-import io.quorate.raft.storage.LostLogStore;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.serve.RegionHost;
@@ -106,10 +104,7 @@ public final class MajorityRecovery {
     if (engine.wasRemoved(region)) {
       return "does not vote: its replica was removed";
     }
-    return new LostLogStore(engine.database()).isEnabled()
-        ? "has no replica, and no candidate has asked for its vote"
-        : "does not vote: it has no replica, and creates one for a candidate only from feature level "
-            + Protocol.EMPTY_REPLICAS_VOTE + " on";
+    return "has no replica, and no candidate has asked for its vote";
   }
 
   private static LogEnd logEnd(ReplicaReport report) {

@@ -5,7 +5,6 @@ import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.memory.Spool;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -90,9 +89,6 @@ public final class StoreEngine implements AutoCloseable {
   private final ThrottleLoop throttle;
   private final MergeLoop merges;
 
-  /** The feature level from heartbeats. A store without writes hears nothing from the oracle. */
-  private volatile long formatLevel;
-
   private final MergedRegions merged = new MergedRegions();
   private final RegionCreator creator;
   private final WatchFactory watchFactory;
@@ -128,7 +124,7 @@ public final class StoreEngine implements AutoCloseable {
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
     this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
     this.splitPreparation = splitPreparationLoop();
-    StoreMerges replicas = new StoreMerges(self, hosts, raft, database, this::featureLevel);
+    StoreMerges replicas = new StoreMerges(self, hosts, raft, database);
     this.merges = new MergeLoop(replicas, config.merges(), threads.merges(), System::nanoTime);
     this.life = new ReplicaLifecycle(
         config.moves(),
@@ -162,14 +158,14 @@ public final class StoreEngine implements AutoCloseable {
     this.ticksToResolve = Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     this.compactions = new CompactionHost(store, database, parts.space(), background);
     this.history = gcLoop(config.gcLimits());
+    services.leases().times().connect((to, message) -> raft.sendStoreMessage(to.value(), message));
   }
 
   private SplitPreparationLoop splitPreparationLoop() {
     return new SplitPreparationLoop(
         self,
         time -> MemtableFlush.aheadOfLoggedWrites(database, time),
-        (to, message) -> raft.sendStoreMessage(to.value(), message),
-        () -> featureLevel() >= Protocol.SPLIT_PREPARATION);
+        (to, message) -> raft.sendStoreMessage(to.value(), message));
   }
 
   private GcLoop gcLoop(GcLimits limits) {
@@ -187,7 +183,7 @@ public final class StoreEngine implements AutoCloseable {
     return new ResolvedRevisionLoop(
         oracle,
         new ResolvedRevisionTransport(this::region, sender, threads.merges()),
-        new IdleRegions(oracle, this::featureLevel, this::region, sender, new SecureRandom()));
+        new IdleRegions(oracle, this::region, sender, new SecureRandom()));
   }
 
   /**
@@ -213,6 +209,7 @@ public final class StoreEngine implements AutoCloseable {
           found.put(region.id(), store.open(region.id()));
         }
       }
+      store.useNewestFormats(database);
       return new StoreEngine(config, self, database, store, raft, found, parts);
     } catch (RuntimeException | Error e) {
       if (raft != null) {
@@ -274,11 +271,9 @@ public final class StoreEngine implements AutoCloseable {
 
   /** Lets the regions that are led here remove their share of the oldest rollback records. */
   void limitRollbacks(RollbackBudget budget) {
-    if (featureLevel() >= Protocol.ROLLBACK_BUDGET) {
-      budget
-          .excess(hosts.values().stream().map(RegionHost::lockTable).toList())
-          .ifPresent(start -> led().forEach(region -> region.forgetRollbacks(start)));
-    }
+    budget
+        .excess(hosts.values().stream().map(RegionHost::lockTable).toList())
+        .ifPresent(start -> led().forEach(region -> region.forgetRollbacks(start)));
   }
 
   /** Returns the replicas that have work or a deadline. */
@@ -551,11 +546,6 @@ public final class StoreEngine implements AutoCloseable {
     return services.config().requestLimits();
   }
 
-  /** Returns the cluster's feature level, as far as this store knows. */
-  public long featureLevel() {
-    return Math.max(formatLevel, services.oracle().newestKnown().featureLevel());
-  }
-
   /** Rounds of reads that shared a confirmation of leadership, and the reads in them. */
   public BatchCounter readRounds() {
     return readRounds;
@@ -564,17 +554,6 @@ public final class StoreEngine implements AutoCloseable {
   /** Returns the number of records that the regions have read from the database. */
   public long recordsRead() {
     return store.recordsRead();
-  }
-
-  /**
-   * Starts to use the stored formats that the cluster's feature level allows. Blocks on disk I/O.
-   */
-  public void useFormatsOf(long featureLevel) {
-    formatLevel = featureLevel;
-    store.useFormatsOf(database, featureLevel);
-    if (featureLevel >= Protocol.LEASE_HANDOVER) {
-      leases().times().connect((to, message) -> raft.sendStoreMessage(to.value(), message));
-    }
   }
 
   public SplitPreparationLoop splitPreparation() {

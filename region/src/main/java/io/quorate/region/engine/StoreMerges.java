@@ -9,15 +9,10 @@ import io.quorate.region.serve.RegionHost;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** Gives merges access to the regions of this store and to other stores. Thread-safe. */
 record StoreMerges(
-    StoreId self,
-    Map<RegionId, RegionHost> hosts,
-    RaftHost raft,
-    RaftDatabase database,
-    LongSupplier level)
+    StoreId self, Map<RegionId, RegionHost> hosts, RaftHost raft, RaftDatabase database)
     implements MergeLoop.StoreContext {
   @Override
   public Collection<RegionHost> regions() {
@@ -37,10 +32,5 @@ record StoreMerges(
   @Override
   public void sync() {
     database.sync();
-  }
-
-  @Override
-  public long featureLevel() {
-    return level.getAsLong();
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.region.merge;
 import io.quorate.concurrent.Futures;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Peer;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -51,11 +50,6 @@ public final class MergeLoop {
 
     /** Makes everything written so far durable. Blocks on disk I/O. */
     void sync();
-
-    /** Returns the cluster's feature level, as far as this store knows it. */
-    default long featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
   }
 
   private final StoreContext storeContext;
@@ -385,15 +379,10 @@ public final class MergeLoop {
   }
 
   /** Returns the step that ends a confirmed merge. */
-  private MergeStep commit(RegionDescriptor left, MergeState.Pending merge) {
-    if (NamespaceKeys.mayMerge(left.range(), merge.right().range())) {
-      return storeContext.featureLevel() < Protocol.RENEWED_REGISTRATIONS
-          ? new MergeStep.Commit(merge.generation())
-          : new MergeStep.CommitRenewing(merge.generation());
-    }
-    // An older PD has ordered it. An ordinary commit would mix the leases of two namespaces.
-    return storeContext.featureLevel() < Protocol.DISCARDING_MERGES
-        ? new MergeStep.Abort(merge.generation())
+  private static MergeStep commit(RegionDescriptor left, MergeState.Pending merge) {
+    // An ordinary commit would mix the leases of two namespaces.
+    return NamespaceKeys.mayMerge(left.range(), merge.right().range())
+        ? new MergeStep.CommitRenewing(merge.generation())
         : new MergeStep.CommitDiscarding(merge.generation());
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.region.oracle;
 
-import io.quorate.model.Protocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,8 +69,8 @@ public interface Oracle {
   OracleState newestKnown();
 
   /**
-   * Returns a revision that was current when the cluster had {@link Protocol#LASTING_RETRIES};
-   * {@code Long.MAX_VALUE} if none is known. No older build has applied a later revision.
+   * Returns the first current revision that this process has seen; {@code Long.MAX_VALUE} before
+   * that. Release 0.3 and older, which forget retries early, have applied no later revision.
    */
   default long lastingRetriesFrom() {
     return Long.MAX_VALUE;

@@ -1,6 +1,5 @@
 package io.quorate.region.oracle;
 
-import io.quorate.model.Protocol;
 import java.util.Optional;
 
 /** Holds the newest oracle state that a store has seen. Rejects older responses. Thread-safe. */
@@ -14,7 +13,7 @@ public final class OracleMemory {
    * @param highestRevision highest revision in the store's own data; 0 for an empty store
    */
   public OracleMemory(long highestRevision) {
-    this.newest = new OracleState(highestRevision, 0, 0, 0, 0);
+    this.newest = new OracleState(highestRevision, 0, 0, 0);
   }
 
   public OracleState newest() {
@@ -63,11 +62,8 @@ public final class OracleMemory {
         Math.max(response.revision(), newest.revision()),
         Math.max(response.compacted(), newest.compacted()),
         Math.max(response.authRevision(), newest.authRevision()),
-        Math.max(response.featureLevel(), newest.featureLevel()),
         response.term());
-    if (response.featureLevel() >= Protocol.LASTING_RETRIES) {
-      lastingRetriesFrom = Math.min(lastingRetriesFrom, response.revision());
-    }
+    lastingRetriesFrom = Math.min(lastingRetriesFrom, response.revision());
     return Optional.empty();
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.region.serve;
 import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.RequestKind;
@@ -225,7 +224,6 @@ final class AdmissionController {
 
   /** What a write may wait for, in this order. */
   private final List<NamedWait> waits = List.of(
-      new NamedWait(WriteDelay.PLACEMENT_DRIVER, this::waitsForFeatureLevel),
       new NamedWait(WriteDelay.PLACEMENT_DRIVER, this::waitsForRevision),
       new NamedWait(WriteDelay.SIZE_CHECK, this::waitsForSizeCheck),
       new NamedWait(WriteDelay.COMPACTIONS, this::waitsForThrottle),
@@ -279,28 +277,6 @@ final class AdmissionController {
         resume,
         state ->
             revision > state.revision() ? Optional.of(Refusal.FUTURE_REVISION) : Optional.empty());
-    return true;
-  }
-
-  /**
-   * A replica with an older build could not read the log entry of a command of a higher feature
-   * level.
-   */
-  private boolean waitsForFeatureLevel(Call call, Command command, Runnable resume) {
-    int level = Math.max(
-        command.featureLevel(),
-        RequestLimits.featureLevel(Protocol.countedBytes(call.request().message())));
-    if (level == Protocol.FEATURE_LEVEL || oracle.newestKnown().featureLevel() >= level) {
-      return false;
-    }
-    checkWithOracle(
-        call,
-        resume,
-        state -> state.featureLevel() >= level
-            ? Optional.empty()
-            : Optional.of(Refusal.invalid(
-                "quorate: the request needs feature level " + level + ", the cluster has "
-                    + state.featureLevel() + ": upgrade all stores and placement drivers")));
     return true;
   }
 

@@ -129,10 +129,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     this.changes = new PeerChanges(raft, store, services.moves());
     this.splits = new SplitProposer(raft, store);
     this.merges = new MergeProposer(raft, store, changes);
-    this.checksums = new ChecksumProposer(
-        raft,
-        machine.consistencyChecker(),
-        () -> services.oracle().newestKnown().featureLevel());
+    this.checksums = new ChecksumProposer(raft, machine.consistencyChecker());
     this.safePoints = new SafePointProposer(raft);
   }
 

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -45,7 +44,7 @@ public final class SplitPreparationLoop implements AutoCloseable {
   private final StoreId self;
   private final Consumer<Duration> flush;
   private final BiConsumer<StoreId, byte[]> sender;
-  private final BooleanSupplier othersPrepare;
+
   private final TaskScheduler thread = new TaskScheduler("split-preparation");
   private final TaskScheduler.Task flushing;
 
@@ -55,19 +54,13 @@ public final class SplitPreparationLoop implements AutoCloseable {
   private volatile Attempt attempt =
       new Attempt(0, Set.of(), ConcurrentHashMap.newKeySet(), new CountDownLatch(0));
 
-  /**
-   * @param flush prepares this store for the given time; may block
-   * @param othersPrepare returns whether the cluster's feature level allows the messages
-   */
+  /** @param flush prepares this store for the given time; may block */
   public SplitPreparationLoop(
-      StoreId self,
-      Consumer<Duration> flush,
-      BiConsumer<StoreId, byte[]> sender,
-      BooleanSupplier othersPrepare) {
+      StoreId self, Consumer<Duration> flush, BiConsumer<StoreId, byte[]> sender) {
     this.self = self;
     this.flush = flush;
     this.sender = sender;
-    this.othersPrepare = othersPrepare;
+
     this.flushing = thread.task("flush before a split", this::flushAndRespond);
   }
 
@@ -77,9 +70,7 @@ public final class SplitPreparationLoop implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public synchronized boolean prepare(RegionDescriptor region, Duration timeout) {
-    List<Peer> peers = othersPrepare.getAsBoolean()
-        ? region.peers()
-        : region.peerOn(self).stream().toList();
+    List<Peer> peers = region.peers();
     Attempt begun = new Attempt(
         attempt.number() + 1,
         peers.stream()

@@ -4,7 +4,6 @@ import io.quorate.failure.CorruptDataException;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.LostLogStore;
@@ -117,29 +116,15 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /**
-   * Starts to use every stored format and rule of storage that a feature level allows. Servers and
-   * test fixtures select them only here. A lower level than before has no effect. Blocks on disk
-   * I/O.
+   * Starts to use the newest formats. The replicas of an older store are converted in the
+   * background. Blocks on disk I/O.
    */
-  public void useFormatsOf(RaftDatabase raft, long featureLevel) {
-    if (featureLevel >= Protocol.SEGMENTED_LOG) {
-      raft.useSegments();
-    }
-    if (featureLevel >= Protocol.HEAD_INDEX) {
-      useHeadIndex(raft);
-    }
-    if (featureLevel >= Protocol.GC_AT_SAFE_POINT) {
-      collectAtSafePoint();
-    }
-    if (featureLevel >= Protocol.VERSIONS_IN_PLACE) {
-      useVersionsInPlace(raft);
-    }
-    if (featureLevel >= Protocol.REGION_COUNTERS) {
-      storeCounters();
-    }
-    if (featureLevel >= Protocol.EMPTY_REPLICAS_VOTE) {
-      new LostLogStore(raft).enable();
-    }
+  public void useNewestFormats(RaftDatabase raft) {
+    raft.useSegments();
+    useVersionsInPlace(raft);
+    collectAtSafePoint();
+    storeCounters();
+    new LostLogStore(raft).enable();
   }
 
   /**

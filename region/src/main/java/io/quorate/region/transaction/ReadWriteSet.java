@@ -3,7 +3,6 @@ package io.quorate.region.transaction;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
-import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.Version;
@@ -67,25 +66,6 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
   public ReadWriteSet {
     writes = List.copyOf(writes);
     reads = List.copyOf(reads);
-  }
-
-  /** Returns the feature level from which every replica can apply these writes. */
-  public int featureLevel() {
-    if (writes.stream().anyMatch(Write::keepsLease)) {
-      return Protocol.KEPT_LEASES;
-    }
-    if (writes.stream().anyMatch(write -> write.intent().keepDeadline())) {
-      return Protocol.KEPT_DEADLINES;
-    }
-    for (Write write : writes) {
-      if (write.intent().range().isPresent()) {
-        return Protocol.WHOLE_RANGES;
-      }
-      if (write.update().isPresent() || !write.intent().isBasic()) {
-        return Protocol.KEY_OPERATIONS;
-      }
-    }
-    return Protocol.FEATURE_LEVEL;
   }
 
   public boolean within(KeyRange region) {

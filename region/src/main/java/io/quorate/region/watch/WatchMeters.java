@@ -16,8 +16,6 @@ final class WatchMeters {
   private final Counter overflows;
   private final Counter changesRead;
   private final Counter fullScans;
-  /** The same counter under its deprecated name. */
-  private final Counter sweeps;
 
   WatchMeters(MeterRegistry metrics, MemoryPool store) {
     gauge(metrics, "quorate.watch.watchers", "watches open", watchers, AtomicInteger::get);
@@ -39,9 +37,6 @@ final class WatchMeters {
         .register(metrics);
     this.fullScans = Counter.builder("quorate.watch.full.scans")
         .description("full scans for watches that catch up")
-        .register(metrics);
-    this.sweeps = Counter.builder("quorate.watch.sweeps")
-        .description("deprecated: quorate.watch.full.scans")
         .register(metrics);
   }
 
@@ -76,6 +71,5 @@ final class WatchMeters {
 
   void countFullScan() {
     fullScans.increment();
-    sweeps.increment();
   }
 }

@@ -157,7 +157,7 @@ final class RegionCluster implements AutoCloseable {
           .start();
       ports.put(id, server.getPort());
       engine.start();
-      engine.useFormatsOf(oracle.newestKnown().featureLevel());
+
       stores.put(id, new Store(engine, server, raftMetrics));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

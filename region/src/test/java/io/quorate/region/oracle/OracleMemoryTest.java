@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class OracleMemoryTest {
   private static OracleState state(long revision, long term) {
-    return new OracleState(revision, 0, 0, 1, term);
+    return new OracleState(revision, 0, 0, term);
   }
 
   @Test
@@ -31,10 +31,10 @@ class OracleMemoryTest {
   @Test
   void reorderedResponsesOfOneTermNeverLowerTheState() {
     OracleMemory memory = new OracleMemory(0);
-    assertThat(memory.acceptCurrent(new OracleState(20, 7, 3, 2, 4), 0)).isEmpty();
+    assertThat(memory.acceptCurrent(new OracleState(20, 7, 3, 4), 0)).isEmpty();
 
-    assertThat(memory.acceptCurrent(new OracleState(15, 5, 2, 1, 4), 0)).isEmpty();
+    assertThat(memory.acceptCurrent(new OracleState(15, 5, 2, 4), 0)).isEmpty();
 
-    assertThat(memory.newest()).isEqualTo(new OracleState(20, 7, 3, 2, 4));
+    assertThat(memory.newest()).isEqualTo(new OracleState(20, 7, 3, 4));
   }
 }

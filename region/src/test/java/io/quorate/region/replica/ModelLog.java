@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.PeerRole;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.raft.GroupId;
@@ -114,7 +113,7 @@ final class ModelLog {
 
   /** Commits commands. Their hints are in the log, but the reference does not use them. */
   void write(List<LoggedCommand> commands, HeadHints hints) {
-    LogCommands plain = LogCommands.of(descriptor().epoch(), commands, Protocol.FEATURE_LEVEL_MAX);
+    LogCommands plain = LogCommands.of(descriptor().epoch(), commands);
     Entries.apply(reference, Entries.at(reference, lastIndex() + 1, term, commands));
     add(LogCodec.encodeHinted(new HintedCommands(plain, hints.encode(commands))), Optional.empty());
   }

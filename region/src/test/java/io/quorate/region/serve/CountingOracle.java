@@ -3,7 +3,6 @@ package io.quorate.region.serve;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleState;
 import io.quorate.region.oracle.RevisionBatch;
-import io.quorate.region.storage.FeatureLevels;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -31,6 +30,6 @@ public final class CountingOracle implements Oracle {
   }
 
   private static OracleState state(long revision) {
-    return new OracleState(revision, 0, 0, FeatureLevels.NEWEST, 1);
+    return new OracleState(revision, 0, 0, 1);
   }
 }

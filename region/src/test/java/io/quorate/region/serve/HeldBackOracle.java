@@ -14,12 +14,6 @@ final class HeldBackOracle implements Oracle {
   private final List<Runnable> pendingRequests = new ArrayList<>();
   private boolean silent;
   private long copyRun;
-  private long featureLevel = inner.newestKnown().featureLevel();
-
-  /** Sets the feature level by which requests are admitted. */
-  void setFeatureLevel(long level) {
-    featureLevel = level;
-  }
 
   /** Sets the run of the restore or migration that fills the namespace. */
   void setCopyRun(long run) {
@@ -64,8 +58,6 @@ final class HeldBackOracle implements Oracle {
 
   @Override
   public OracleState newestKnown() {
-    OracleState known = inner.newestKnown();
-    return new OracleState(
-        known.revision(), known.compacted(), known.authRevision(), featureLevel, known.term());
+    return inner.newestKnown();
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.proto.PutRequest;
@@ -38,8 +37,8 @@ class IdleRegionsTest {
 
   @Test
   void theCostOfAnEventDoesNotDependOnTheNumberOfIdleRegions() {
-    Cost few = new Watched(6, Protocol.IDLE_REGIONS).event("1");
-    Cost many = new Watched(60, Protocol.IDLE_REGIONS).event("1");
+    Cost few = new Watched(6).event("1");
+    Cost many = new Watched(60).event("1");
     assertThat(many).isEqualTo(few);
     assertThat(many.rounds()).isZero();
     assertThat(many.storeMessages())
@@ -49,15 +48,8 @@ class IdleRegionsTest {
   }
 
   @Test
-  void besideOlderStoresEachRegionConfirmsItsLeadership() {
-    Watched watched = new Watched(6, Protocol.IDLE_REGIONS - 1);
-    assertThat(watched.event("1").rounds()).isGreaterThanOrEqualTo(5);
-    assertThat(watched.cluster.idleMessages).isEmpty();
-  }
-
-  @Test
   void anElectionEndsThePeriodOfItsRegionOnly() {
-    Watched watched = new Watched(30, Protocol.IDLE_REGIONS);
+    Watched watched = new Watched(30);
     watched.elect(7, 3);
     watched.run(SECOND / 8);
     assertThat(watched.event("1").rounds()).isBetween(1, 2);
@@ -65,7 +57,7 @@ class IdleRegionsTest {
 
   @Test
   void aVoteOfTheLeaderOrOfItsSupporterEndsThePeriod() {
-    Watched watched = new Watched(6, Protocol.IDLE_REGIONS);
+    Watched watched = new Watched(6);
     // Store 2 leads regions 1 and 4, and store 1 supports them.
     watched.vote(1, 3);
     assertThat(watched.confirmedByAnEvent()).isEmpty();
@@ -76,7 +68,7 @@ class IdleRegionsTest {
 
   @Test
   void aSupporterThatHasDroppedTermChangesEndsAllItsPeriods() {
-    Watched watched = new Watched(6, Protocol.IDLE_REGIONS);
+    Watched watched = new Watched(6);
     for (int i = 0; i < 2000; i++) {
       watched.vote(1, 1);
     }
@@ -85,14 +77,14 @@ class IdleRegionsTest {
 
   @Test
   void anEntryWithoutARevisionEndsThePeriod() {
-    Watched watched = new Watched(6, Protocol.IDLE_REGIONS);
+    Watched watched = new Watched(6);
     watched.cluster.host(3, watched.region(2).id()).orElseThrow().advanceGcSafePoint(1);
     assertThat(watched.confirmedByAnEvent()).containsExactly(2);
   }
 
   @Test
   void regionsOfASilentSupporterUseReadIndexUntilTheyHaveAnotherOne() {
-    Watched watched = new Watched(6, Protocol.IDLE_REGIONS);
+    Watched watched = new Watched(6);
     watched.cluster.receivesIdleMessages = store -> store != 2;
     assertThat(watched.event("1").rounds()).isPositive();
     // Store 2 has no responses any more, so its two regions cannot be idle.
@@ -102,7 +94,7 @@ class IdleRegionsTest {
 
   @Test
   void aWatcherThatOverflowsContinuesAfterWhatWasResolvedWhileItWasIdle() {
-    Watched watched = new Watched(6, Protocol.IDLE_REGIONS);
+    Watched watched = new Watched(6);
     watched.event("1");
     watched.event("2");
     watched.cluster.compacted = watched.cluster.oracle.revision();
@@ -118,10 +110,10 @@ class IdleRegionsTest {
     private final SimWatcher watcher;
     private final int regions;
 
-    Watched(int regions, int featureLevel) {
+    Watched(int regions) {
       this.regions = regions;
       SimOracle oracle = new SimOracle(scheduler, 0, MILLISECOND / 10);
-      oracle.featureLevel = featureLevel;
+
       cluster = new SimRegions(
           scheduler, oracle, SimFaults.none(), DISKS.next(), RegionHostConfig.defaults());
       cluster.receivesIdleMessages = store -> true;

@@ -24,7 +24,6 @@ import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.lease.LeaseOwnerClient;
-import io.quorate.region.storage.FeatureLevels;
 import io.quorate.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -113,7 +112,6 @@ class LeaseSimulation {
       scheduler = new SimScheduler(seed);
       faultFree = scheduler.chance(0.25);
       oracle = new SimOracle(scheduler, faultFree ? 0 : 0.03, 4 * MILLISECOND);
-      oracle.featureLevel = FeatureLevels.of(seed);
       cluster = new SimRegions(
           scheduler,
           oracle,

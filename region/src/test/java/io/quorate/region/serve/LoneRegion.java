@@ -22,7 +22,6 @@ import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.lease.SharedLeaseContext;
-import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.split.SplitListener;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
@@ -115,7 +114,7 @@ final class LoneRegion implements AutoCloseable {
           }
         },
         leases,
-        new ResolvedRevisionLoop(oracle, SimRegions.noFollowers()),
+        SimRegions.withoutOtherStores(oracle),
         new SpaceGate(),
         new BatchCounter(),
         throttle,

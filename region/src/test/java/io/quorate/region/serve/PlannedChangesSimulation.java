@@ -3,7 +3,6 @@ package io.quorate.region.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.proto.LeaseGrantRequest;
@@ -12,7 +11,6 @@ import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.call.RegionHostConfig;
-import io.quorate.region.storage.FeatureLevels;
 import io.quorate.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -96,7 +94,6 @@ final class PlannedChangesSimulation {
     Run(long seed) {
       scheduler = new SimScheduler(seed);
       SimOracle oracle = new SimOracle(scheduler, 0, MILLISECOND / 10);
-      oracle.featureLevel = FeatureLevels.of(seed, Protocol.LEASE_HANDOVER);
       cluster = new SimRegions(
           scheduler, oracle, SimFaults.none(), DISKS.next(), RegionHostConfig.defaults());
       cluster.reliableMessages = true;

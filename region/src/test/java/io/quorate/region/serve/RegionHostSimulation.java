@@ -8,7 +8,6 @@ import io.quorate.proto.Request;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.serve.call.RegionHostConfig;
-import io.quorate.region.storage.FeatureLevels;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +49,6 @@ class RegionHostSimulation {
   void nothingIsLostOrTornOnABadDay(long seed) {
     SimScheduler scheduler = new SimScheduler(seed);
     SimOracle oracle = new SimOracle(scheduler, 0.03, 4_000_000);
-    oracle.featureLevel = FeatureLevels.of(seed);
     SimRegion region =
         new SimRegion(scheduler, oracle, SimFaults.bad(), DISKS.next(), small(scheduler));
     region.group.electAny();

@@ -62,7 +62,7 @@ final class SimDisk {
   }
 
   /** Opens the data for one life of the store. It must not write after the next crash. */
-  SharedStore open(int featureLevel) {
+  SharedStore open() {
     int life = crashes;
     SharedStore store = new SharedStore(
         database.db(),
@@ -74,7 +74,7 @@ final class SimDisk {
         SharedStoreConfig.defaults()
             .withCacheBytes(1 << 20)
             .withLayout(new LayoutLimits(2_048, 8_192, /* hintedPuts= */ 2)));
-    store.useFormatsOf(database, featureLevel);
+    store.useNewestFormats(database);
     return store;
   }
 

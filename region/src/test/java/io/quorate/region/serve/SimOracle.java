@@ -6,7 +6,6 @@ import io.quorate.region.oracle.OracleException;
 import io.quorate.region.oracle.OracleMemory;
 import io.quorate.region.oracle.OracleState;
 import io.quorate.region.oracle.RevisionBatch;
-import io.quorate.region.storage.FeatureLevels;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -31,9 +30,6 @@ final class SimOracle {
   /** Revision of the users and roles. */
   long authRevision;
 
-  /** The level of the cluster. It must be set before the stores are created. */
-  int featureLevel = FeatureLevels.NEWEST;
-
   /** What a PD member in the process of a store reports. */
   Supplier<Optional<OracleState>> unconfirmed = Optional::empty;
 
@@ -54,7 +50,7 @@ final class SimOracle {
   }
 
   OracleState state() {
-    return new OracleState(revision, 0, authRevision, featureLevel, term);
+    return new OracleState(revision, 0, authRevision, term);
   }
 
   /**

@@ -28,7 +28,6 @@ import io.quorate.region.lease.LeaseConfig;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.lease.SharedLeaseContext;
-import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.storage.SharedStore;
 import io.quorate.region.storage.TestStore;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ final class SimRegion {
   }
 
   private SharedStore shared(int store) {
-    return disks.get(store - 1).open(oracle.featureLevel);
+    return disks.get(store - 1).open();
   }
 
   private void create(int store) {
@@ -139,7 +138,7 @@ final class SimRegion {
         scheduler::after,
         new Listener(),
         new SharedLeaseContext(LeaseConfig.defaults(), scheduler.nanos()),
-        new ResolvedRevisionLoop(port, SimRegions.noFollowers()),
+        SimRegions.withoutOtherStores(port),
         new SpaceGate(),
         new BatchCounter());
     RegionHost host =

@@ -8,7 +8,6 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionError;
@@ -65,6 +64,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
@@ -202,7 +202,7 @@ final class SimRegions {
   private final Map<Integer, SharedStore> caches = new HashMap<>();
 
   private SharedStore shared(int store) {
-    return caches.computeIfAbsent(store, one -> disks.get(one - 1).open(oracle.featureLevel));
+    return caches.computeIfAbsent(store, one -> disks.get(one - 1).open());
   }
 
   SimGroup<EntryResult> group(RegionId id) {
@@ -300,7 +300,6 @@ final class SimRegions {
     int life = life(store);
     return new IdleRegions(
         oracle.port(0),
-        () -> oracle.featureLevel,
         id -> host(store, id),
         (to, bytes) -> {
           if (life(store) == life) {
@@ -375,18 +374,16 @@ final class SimRegions {
   private SharedLeaseContext newLeaseContext(int store) {
     SharedLeaseContext created = new SharedLeaseContext(leases, scheduler.nanos());
     created.connect((lease, range) -> ownerClient.register(lease, range), () -> {});
-    if (oracle.featureLevel >= Protocol.LEASE_HANDOVER) {
-      created
-          .times()
-          .connect((to, bytes) -> sendLater(
-              (int) to.value(),
-              delay -> scheduler.after(delay, () -> {
-                SharedLeaseContext there = leaseContexts.get((int) to.value());
-                if (there != null) {
-                  assertThat(there.times().onStoreMessage(store, bytes)).isTrue();
-                }
-              })));
-    }
+    created
+        .times()
+        .connect((to, bytes) -> sendLater(
+            (int) to.value(),
+            delay -> scheduler.after(delay, () -> {
+              SharedLeaseContext there = leaseContexts.get((int) to.value());
+              if (there != null) {
+                assertThat(there.times().onStoreMessage(store, bytes)).isTrue();
+              }
+            })));
     return created;
   }
 
@@ -613,11 +610,6 @@ final class SimRegions {
       }
 
       @Override
-      public long featureLevel() {
-        return oracle.featureLevel;
-      }
-
-      @Override
       public void sync() {
         disks.get(store - 1).sync();
       }
@@ -774,5 +766,14 @@ final class SimRegions {
           new RegionId(seed.group().value()), id -> new SimGroup<>(scheduler, seed, faults));
       assertThat(known.seed()).as("ReplicasSplitAlike").isEqualTo(seed);
     }
+  }
+
+  /** Returns a loop whose messages to other stores are lost. */
+  static ResolvedRevisionLoop withoutOtherStores(Oracle oracle) {
+    return new ResolvedRevisionLoop(
+        oracle,
+        noFollowers(),
+        new IdleRegions(
+            oracle, id -> Optional.empty(), (to, bytes) -> {}, new SplittableRandom(1)));
   }
 }

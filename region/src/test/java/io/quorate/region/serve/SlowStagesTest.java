@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
 import io.quorate.model.Wire;
 import io.quorate.proto.AppendRequest;
@@ -121,7 +120,7 @@ class SlowStagesTest {
 
   private LoneRegion open() {
     LoneRegion region = new LoneRegion(directory);
-    region.oracle.setFeatureLevel(Protocol.KEPT_LEASES);
+
     region.leases.connect(
         (lease, range) -> {
           CompletableFuture<Optional<Registered>> response = new CompletableFuture<>();

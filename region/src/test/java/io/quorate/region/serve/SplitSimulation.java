@@ -17,7 +17,6 @@ import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.RegionRequest;
-import io.quorate.region.storage.FeatureLevels;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +69,6 @@ class SplitSimulation {
       scheduler = new SimScheduler(seed);
       faultFree = scheduler.chance(0.25);
       oracle = new SimOracle(scheduler, faultFree ? 0 : 0.03, 4 * MILLISECOND);
-      oracle.featureLevel = FeatureLevels.of(seed);
       cluster = new SimRegions(
           scheduler,
           oracle,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
 import io.quorate.proto.DeleteRangeRequest;
@@ -19,7 +18,6 @@ import io.quorate.region.serve.SimWatcher.Seen;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.storage.ChangeReader;
 import io.quorate.region.storage.ChangeRevision;
-import io.quorate.region.storage.FeatureLevels;
 import io.quorate.region.storage.IndexedChange;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.testing.Seeds;
@@ -44,17 +42,17 @@ class WatchSimulation {
 
   @Seeds(60)
   void everyWatcherGetsTheHistory(long seed) {
-    new Run(seed, FeatureLevels.of(seed), false, false).play();
+    new Run(seed, false, false).play();
   }
 
   @Seeds(60)
   void everyWatcherGetsTheHistoryWhereRegionsAreJoined(long seed) {
-    new Run(seed, FeatureLevels.of(seed), true, false).play();
+    new Run(seed, true, false).play();
   }
 
   @Seeds(60)
   void everyWatcherGetsTheHistoryOrACompactionError(long seed) {
-    new Run(seed, FeatureLevels.of(seed), seed % 2 == 0, true).play();
+    new Run(seed, seed % 2 == 0, true).play();
   }
 
   /**
@@ -63,7 +61,7 @@ class WatchSimulation {
    */
   @Seeds(60)
   void everyWatcherGetsTheHistoryOfIdleRegions(long seed) {
-    new Run(seed, FeatureLevels.of(seed, Protocol.IDLE_REGIONS), seed % 2 == 0, false).playIdle();
+    new Run(seed, seed % 2 == 0, false).playIdle();
   }
 
   /** One run with its keyspace, writers, watchers and faults. */
@@ -84,13 +82,12 @@ class WatchSimulation {
      * @param merges whether regions are also merged
      * @param forgets whether old versions are removed at the same time
      */
-    Run(long seed, int featureLevel, boolean merges, boolean forgets) {
+    Run(long seed, boolean merges, boolean forgets) {
       this.merges = merges;
       this.forgets = forgets;
       scheduler = new SimScheduler(seed);
       faultFree = scheduler.chance(0.2);
       oracle = new SimOracle(scheduler, faultFree ? 0 : 0.03, 4 * MILLISECOND);
-      oracle.featureLevel = featureLevel;
       cluster = new SimRegions(
           scheduler,
           oracle,

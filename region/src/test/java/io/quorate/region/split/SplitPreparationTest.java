@@ -40,7 +40,6 @@ class SplitPreparationTest {
   private final CompletableFuture<Boolean> diskResponds = new CompletableFuture<>();
   private final AtomicInteger sent = new AtomicInteger();
   private volatile int lostMessages;
-  private boolean othersPrepare = true;
 
   /** Starts the stores, and returns the leader's. */
   private SplitPreparationLoop withHungDisks(Long... hung) {
@@ -59,8 +58,7 @@ class SplitPreparationTest {
                   if (sent.incrementAndGet() > lostMessages) {
                     store(to.value()).onStoreMessage(id, bytes);
                   }
-                },
-                () -> othersPrepare)));
+                })));
     return store(1);
   }
 
@@ -102,13 +100,5 @@ class SplitPreparationTest {
     assertThat(withHungDisks(1L).prepare(REGION, SHORT)).isFalse();
     diskResponds.complete(true);
     assertThat(store(1).prepare(REGION, LONG)).isTrue();
-  }
-
-  @Test
-  void storesOfOlderReleasesReceiveNoMessage() {
-    othersPrepare = false;
-    assertThat(withHungDisks().prepare(REGION, LONG)).isTrue();
-    assertThat(flushed).containsExactly(1L);
-    assertThat(sent).hasValue(0);
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.ComputeChecksum;
@@ -47,7 +46,8 @@ class CountersTest {
   @BeforeEach
   void open() {
     // The region is not counted yet, as after an upgrade.
-    store = new TestStore(directory, SharedStoreConfig.defaults(), Protocol.REGION_COUNTERS - 1);
+    store =
+        new TestStore(directory, SharedStoreConfig.defaults(), FeatureLevels.REGION_COUNTERS - 1);
     region = store.create(ID.value(), KeyRange.ALL);
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.raft.LogEntry;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.LogCommands;
@@ -28,8 +27,7 @@ public final class Entries {
     return new LogEntry(
         index,
         term,
-        Bytes.wrap(LogCodec.encode(
-            LogCommands.of(region.descriptor().epoch(), commands, Protocol.FEATURE_LEVEL_MAX))));
+        Bytes.wrap(LogCodec.encode(LogCommands.of(region.descriptor().epoch(), commands))));
   }
 
   /** Applies the commands as the region's next entry. */

@@ -2,7 +2,6 @@ package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.Compare;
 import io.quorate.region.command.DeleteRange;
@@ -85,7 +84,8 @@ final class EtcdModel {
 
   /** Returns the versions of a key that must remain after garbage collection, oldest first. */
   List<Version> kept(Bytes key, int featureLevel) {
-    long lastReplacing = featureLevel >= Protocol.GC_AT_SAFE_POINT ? gcSafePoint : gcSafePoint - 1;
+    long lastReplacing =
+        featureLevel >= FeatureLevels.GC_AT_SAFE_POINT ? gcSafePoint : gcSafePoint - 1;
     List<Version> all = history.getOrDefault(key, List.of());
     List<Version> kept = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -494,15 +493,15 @@ final class GcProperties {
   void dataOfAnOlderBuildIsConvertedWhileItChanges(long seed) throws Exception {
     SharedStoreConfig config = new SharedStoreConfig(seed % 2 == 0 ? 0 : 1 << 20)
         .withLayout(seed % 3 == 0 ? TestStore.SMALL_LIMITS : LayoutLimits.DEFAULT);
-    try (TestStore store = new TestStore(
-        Files.createTempDirectory(directory, "older"), config, Protocol.FEATURE_LEVEL)) {
+    try (TestStore store =
+        new TestStore(Files.createTempDirectory(directory, "older"), config, FeatureLevels.FIRST)) {
       World world = new World(seed, store);
       play(world, 30);
       store.raiseFeatureLevel(
-          world.random.nextInt(Protocol.HEAD_INDEX, Protocol.VERSIONS_IN_PLACE));
+          world.random.nextInt(FeatureLevels.HEAD_INDEX, FeatureLevels.VERSIONS_IN_PLACE));
       play(world, world.random.nextInt(40));
       world.markHotKey();
-      store.raiseFeatureLevel(FeatureLevels.of(seed, Protocol.VERSIONS_IN_PLACE));
+      store.raiseFeatureLevel(FeatureLevels.of(seed, FeatureLevels.VERSIONS_IN_PLACE));
       play(world, 60);
       store.reopen();
       world.restart();

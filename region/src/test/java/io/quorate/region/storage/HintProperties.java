@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
@@ -60,8 +59,8 @@ final class HintProperties {
     leaderStore = new TestStore(
         directory.resolve("leader"),
         SharedStoreConfig.defaults().withLayout(new LayoutLimits(80, 90, 1)));
-    followerStore =
-        new TestStore(directory.resolve("follower"), new SharedStoreConfig(0), Protocol.HEAD_INDEX);
+    followerStore = new TestStore(
+        directory.resolve("follower"), new SharedStoreConfig(0), FeatureLevels.HEAD_INDEX);
     leader = leaderStore.create(ID.value(), KeyRange.ALL);
     follower = followerStore.create(ID.value(), KeyRange.ALL);
   }
@@ -77,7 +76,7 @@ final class HintProperties {
         .map(command -> new LoggedCommand(
             ++revision, 1, new IdempotencyKey(5, revision, revision - 1, false), command))
         .toList();
-    LogCommands entry = LogCommands.of(RegionEpoch.FIRST, logged, Protocol.FEATURE_LEVEL_MAX);
+    LogCommands entry = LogCommands.of(RegionEpoch.FIRST, logged);
     expected.add(Entries.apply(leader, logged));
     unapplied.add(new LogEntry(
         leader.appliedIndex(),

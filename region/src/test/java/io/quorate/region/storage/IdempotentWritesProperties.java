@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -61,7 +60,7 @@ final class IdempotentWritesProperties {
           directory.resolve("store-" + i),
           SharedStoreConfig.defaults()
               .withLayout(i == 2 ? TestStore.SMALL_LIMITS : LayoutLimits.DEFAULT),
-          Protocol.FEATURE_LEVEL));
+          FeatureLevels.FIRST));
     }
   }
 
@@ -124,7 +123,7 @@ final class IdempotentWritesProperties {
     World(long seed) {
       // On odd seeds the stores learn of an upgrade one by one.
       for (int i = 0; i < stores.size(); i++) {
-        int older = i == 1 ? Protocol.FEATURE_LEVEL : Protocol.HEAD_INDEX;
+        int older = i == 1 ? FeatureLevels.FIRST : FeatureLevels.HEAD_INDEX;
         stores.get(i).raiseFeatureLevel(seed % 2 == 0 ? FeatureLevels.NEWEST : older);
       }
       random = new Random(seed);

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.DataLossException;
 import io.quorate.region.command.AdvanceGcSafePoint;
@@ -264,7 +263,7 @@ class LayoutTest {
   void theConversionDoesNotReviveAVersionThatOutlivedItsKey(@TempDir Path older)
       throws RocksDBException {
     store.close();
-    store = new TestStore(older, new SharedStoreConfig(0), Protocol.HEAD_INDEX);
+    store = new TestStore(older, new SharedStoreConfig(0), FeatureLevels.HEAD_INDEX);
     region = store.create(ID.value(), KeyRange.ALL);
     evaluate(IntStream.of(1), 10).commit();
     Bytes key = put(1, 0).key();

@@ -8,7 +8,6 @@ import io.quorate.model.Keyspace;
 import io.quorate.model.NumberChange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -138,19 +137,27 @@ final class RegionSamples {
     all.wholeRanges();
     all.lastingRetry();
     all.keptDeadlines();
-    all.command("delete-locked-keys", new DeleteLockedKeys(TXN, 91, KEY, 92, 93));
+    all.command(
+        "delete-locked-keys",
+        LogCommands.KEY_OPERATION_RULES,
+        new DeleteLockedKeys(TXN, 91, KEY, 92, 93));
     return all.samples;
   }
 
   private void keptDeadlines() {
-    command("put-keeping-deadline", new Put(KEY, VALUE, 0, true, false, false, 81, true));
+    command(
+        "put-keeping-deadline",
+        LogCommands.KEY_OPERATION_RULES,
+        new Put(KEY, VALUE, 0, true, false, false, 81, true));
     command(
         "update-keeping-deadline",
+        LogCommands.KEY_OPERATION_RULES,
         new Update(KEY, new NumberChange(NumberChange.Kind.ADD, 1), true, 82));
     WriteLock.Intent intent =
         new WriteLock.Intent(1, false, 0, VALUE, 83, false, Optional.empty(), true);
     command(
         "prewrite-keeping-deadline",
+        LogCommands.KEY_OPERATION_RULES,
         new Prewrite(
             HOLDER,
             new ReadWriteSet(List.of(new ReadWriteSet.Write(KEY, intent)), List.of()),
@@ -165,28 +172,37 @@ final class RegionSamples {
   private void lastingRetry() {
     LoggedCommand retry = new LoggedCommand(
         5_100, 52, REQUEST.proposed(1), new Import(List.of(new Import.Entry(KEY, VALUE))));
-    entry("lasting-retry", LogCommands.of(EPOCH, List.of(retry)), LogCodec::encode);
+    entry(
+        "lasting-retry",
+        new LogCommands(LogCommands.KEY_OPERATION_RULES, EPOCH, List.of(retry)),
+        LogCodec::encode);
     Txn reverse = new Txn(
         List.of(),
         List.of(read(RangeQuery.Target.KEY, RangeQuery.Order.DESCEND, false, false, true)),
         List.of());
     entry(
         "reverse-read",
-        LogCommands.of(
-            EPOCH, List.of(new LoggedCommand(5_100, 52, REQUEST, reverse)), Protocol.REVERSE_READS),
+        new LogCommands(
+            LogCommands.REVERSE_READ_RULES,
+            EPOCH,
+            List.of(new LoggedCommand(5_100, 52, REQUEST, reverse))),
         LogCodec::encode);
     entry(
         "late-message-rules",
-        LogCommands.of(EPOCH, List.of(retry), Protocol.LATE_MESSAGE_RULES),
+        new LogCommands(LogCommands.LATE_MESSAGE_RULES, EPOCH, List.of(retry)),
         LogCodec::encode);
   }
 
   private void wholeRanges() {
     WriteLock.Intent deletion =
         WriteLock.Intent.deleting(1, new WriteLock.DeletedRange(utf8("m"), false));
-    command("import", new Import(List.of(new Import.Entry(KEY, VALUE))));
+    command(
+        "import",
+        LogCommands.KEY_OPERATION_RULES,
+        new Import(List.of(new Import.Entry(KEY, VALUE))));
     command(
         "prewrite-range",
+        LogCommands.KEY_OPERATION_RULES,
         new Prewrite(
             HOLDER,
             new ReadWriteSet(List.of(new ReadWriteSet.Write(KEY, deletion)), List.of()),
@@ -238,8 +254,8 @@ final class RegionSamples {
     add(
         "entry-with-hints",
         new HeadHints(7, Map.of(KEY, Head.inPlace(VERSION, -5, 6))),
-        hints -> LogCodec.encodeHinted(
-            new HintedCommands(LogCommands.of(RegionEpoch.FIRST, puts), hints.encode(puts))),
+        hints -> LogCodec.encodeHinted(new HintedCommands(
+            new LogCommands(LogCommands.RULES, RegionEpoch.FIRST, puts), hints.encode(puts))),
         entry -> HeadHints.decode(LogCodec.decodeHinted(entry).hints(), puts));
     Compare unchanged = new Compare(
         KeyRange.single(KEY), Compare.Target.MOD, Compare.Relation.EQUAL, 8, Bytes.EMPTY);
@@ -339,9 +355,11 @@ final class RegionSamples {
     command("lease-finish", new LeaseOwnerCommand.Finish(1, 2));
     command("lease-attach", new LeaseKeyCommand.Attach(1, 2, RANGE, 3));
     command("lease-delete-keys", new LeaseKeyCommand.DeleteKeys(KEY, 1, 2));
-    command("lease-close", new LeaseKeyCommand.Close(KEY, 1, 2));
+    command("lease-close", LogCommands.KEY_OPERATION_RULES, new LeaseKeyCommand.Close(KEY, 1, 2));
     command(
-        "lease-repair", new RepairLeases(List.of(new RepairLeases.Foreign(1, 2)), List.of(KEY), 3));
+        "lease-repair",
+        LogCommands.KEY_OPERATION_RULES,
+        new RepairLeases(List.of(new RepairLeases.Foreign(1, 2)), List.of(KEY), 3));
   }
 
   private void transactionCommands() {
@@ -349,6 +367,7 @@ final class RegionSamples {
     command("one-phase-commit", new OnePhaseCommit(TXN, 1, WRITES));
     command(
         "last-agent-commit",
+        LogCommands.KEY_OPERATION_RULES,
         new LastAgentCommit(new OnePhaseCommit(TXN, 1, WRITES), SPANS, Optional.empty()));
     command("commit", new PrimaryTxnCommand.Commit(TXN, KEY, 1, SPANS));
     command("roll-back", new PrimaryTxnCommand.RollBack(TXN, 1, KEY, SPANS));
@@ -504,32 +523,55 @@ final class RegionSamples {
             utf8("number"),
             new WriteLock.Intent(3, false, 0, Bytes.EMPTY, 0, true),
             Optional.of(new NumberChange(NumberChange.Kind.ADD, 4))));
-    command("put-with-ttl", new Put(KEY, VALUE, 0, true, false, false, 1));
-    command("update-add", new Update(KEY, new NumberChange(NumberChange.Kind.ADD, -1)));
-    command("update-min", new Update(KEY, new NumberChange(NumberChange.Kind.MIN, 2)));
-    command("update-max", new Update(KEY, new NumberChange(NumberChange.Kind.MAX, 3)));
-    command("append", append);
-    command("expire-keys", new ExpireKeys(List.of(new ExpireKeys.Expired(KEY, 1))));
+    command(
+        "put-with-ttl",
+        LogCommands.KEY_OPERATION_RULES,
+        new Put(KEY, VALUE, 0, true, false, false, 1));
+    command(
+        "update-add",
+        LogCommands.KEY_OPERATION_RULES,
+        new Update(KEY, new NumberChange(NumberChange.Kind.ADD, -1)));
+    command(
+        "update-min",
+        LogCommands.KEY_OPERATION_RULES,
+        new Update(KEY, new NumberChange(NumberChange.Kind.MIN, 2)));
+    command(
+        "update-max",
+        LogCommands.KEY_OPERATION_RULES,
+        new Update(KEY, new NumberChange(NumberChange.Kind.MAX, 3)));
+    command("append", LogCommands.KEY_OPERATION_RULES, append);
+    command(
+        "expire-keys",
+        LogCommands.KEY_OPERATION_RULES,
+        new ExpireKeys(List.of(new ExpireKeys.Expired(KEY, 1))));
     command(
         "commit-with-append",
+        LogCommands.KEY_OPERATION_RULES,
         new CommitWithAppend(new PrimaryTxnCommand.Commit(TXN, KEY, 0, SPANS), append, 2));
     command(
         "last-agent-with-append",
+        LogCommands.KEY_OPERATION_RULES,
         new LastAgentCommit(
             new OnePhaseCommit(TXN, 1, WRITES), SPANS, Optional.of(new TxnAppend(append, 2))));
-    command("erase", new Erase(List.of(new Erase.Entry(KEY, 3))));
-    command("restore-with-ttl", new Restore(List.of(new KeyVersion(KEY, expiring)), true));
+    command("erase", LogCommands.KEY_OPERATION_RULES, new Erase(List.of(new Erase.Entry(KEY, 3))));
+    command(
+        "restore-with-ttl",
+        LogCommands.KEY_OPERATION_RULES,
+        new Restore(List.of(new KeyVersion(KEY, expiring)), true));
     command(
         "prewrite-with-flags",
+        LogCommands.KEY_OPERATION_RULES,
         new Prewrite(HOLDER, new ReadWriteSet(writes, List.of(RANGE)), SPANS));
     // From feature level 11 on.
     command(
         "prewrite-yielding",
+        LogCommands.KEY_OPERATION_RULES,
         new Prewrite(new LockHolder(TXN, 43, KEY, 4_400, true), WRITES, SPANS));
     ReadWriteSet.Write keeping = new ReadWriteSet.Write(
         KEY, new WriteLock.Intent(1, false, 0, VALUE), Optional.empty(), true);
     command(
         "prewrite-keeping-lease",
+        LogCommands.KEY_OPERATION_RULES,
         new Prewrite(HOLDER, new ReadWriteSet(List.of(keeping), List.of()), SPANS));
     byte[] key =
         VersionKey.encode(Keyspace.USER, KEY, expiring.modRevision(), expiring.sub(), false);
@@ -552,9 +594,13 @@ final class RegionSamples {
   }
 
   private void command(String name, Command command) {
+    command(name, LogCommands.RULES, command);
+  }
+
+  private void command(String name, int rules, Command command) {
     entry(
         name,
-        LogCommands.of(EPOCH, List.of(new LoggedCommand(5_100, 52, REQUEST, command))),
+        new LogCommands(rules, EPOCH, List.of(new LoggedCommand(5_100, 52, REQUEST, command))),
         LogCodec::encode);
   }
 

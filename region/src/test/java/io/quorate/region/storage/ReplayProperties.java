@@ -8,7 +8,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
@@ -109,7 +108,7 @@ final class ReplayProperties {
         new Replica(
             disk(
                 cached.withCacheBytes(0).withIngestBytes(1),
-                FeatureLevels.older(random.nextInt(), Protocol.FEATURE_LEVEL)),
+                FeatureLevels.older(random.nextInt(), FeatureLevels.FIRST)),
             random));
     RandomLog commands = new RandomLog(random, reference);
     List<HeadHints> hints = new ArrayList<>();
@@ -287,7 +286,7 @@ final class ReplayProperties {
   }
 
   private List<Outcome> append(List<LoggedCommand> commands, HeadHints hints) {
-    LogCommands entry = LogCommands.of(RegionEpoch.FIRST, commands, Protocol.FEATURE_LEVEL_MAX);
+    LogCommands entry = LogCommands.of(RegionEpoch.FIRST, commands);
     LogEntry plain = Entries.next(reference, commands);
     // A budget that is never spent.
     expected.add(Entries.apply(reference, Long.MAX_VALUE - Integer.MAX_VALUE, List.of(plain))

@@ -49,12 +49,12 @@ class ReverseReadsTest {
     // A zero byte has different encodings in the two families.
     Bytes prefix = utf8(seed % 2 == 0 ? "k/" : "k\0/");
     Commands commands = new Commands(random, prefix);
-    try (TestStore store = new TestStore(directory, CONFIG, Protocol.FEATURE_LEVEL)) {
+    try (TestStore store = new TestStore(directory, CONFIG, FeatureLevels.FIRST)) {
       RegionStore region = store.create(1, KeyRange.prefix(prefix));
       EtcdModel model = new EtcdModel(region.descriptor());
       for (int step = 0; step < 80; step++) {
         switch (step) {
-          case 25 -> store.raiseFeatureLevel(Protocol.HEAD_INDEX);
+          case 25 -> store.raiseFeatureLevel(FeatureLevels.HEAD_INDEX);
           case 30 -> store.raiseFeatureLevel(Protocol.FEATURE_LEVEL_MAX);
           case 40, 65 -> store.database().flush();
           case 50 -> TestStore.index(region);
@@ -73,7 +73,7 @@ class ReverseReadsTest {
   }
 
   @Test
-  void belowItsFeatureLevelAnEntryIsRefusedWhereASortWouldBe(@TempDir Path directory) {
+  void underOlderRulesAnEntryIsRefusedWhereASortWouldBe(@TempDir Path directory) {
     try (TestStore store = new TestStore(directory, CONFIG)) {
       RegionStore region = store.create(1, KeyRange.prefix(utf8("k")));
       Bytes large = Bytes.wrap(new byte[1 << 20]);
@@ -84,19 +84,19 @@ class ReverseReadsTest {
             List.of(
                 next(Put.of(utf8("ka" + i), large)), next(Put.of(utf8("kb" + i), Bytes.EMPTY))));
       }
-      assertThat(readLast(region, keys - 1, Protocol.REVERSE_READS - 1))
+      assertThat(readLast(region, keys - 1, LogCommands.KEY_OPERATION_RULES))
           .isInstanceOf(Outcome.Done.class);
-      assertThat(readLast(region, keys, Protocol.REVERSE_READS - 1))
+      assertThat(readLast(region, keys, LogCommands.KEY_OPERATION_RULES))
           .isInstanceOf(Outcome.Refused.class);
-      assertThat(readLast(region, keys, Protocol.REVERSE_READS)).isInstanceOf(Outcome.Done.class);
+      assertThat(readLast(region, keys, LogCommands.REVERSE_READ_RULES))
+          .isInstanceOf(Outcome.Done.class);
     }
   }
 
-  private Outcome readLast(RegionStore region, long keys, int featureLevel) {
+  private Outcome readLast(RegionStore region, long keys, int rules) {
     Read read = new Read(reverse(RangeQuery.of(region.descriptor().range())).withLimit(keys));
     Txn txn = new Txn(List.of(), List.of(read, Put.of(utf8("k"), Bytes.EMPTY)), List.of());
-    LogCommands entry =
-        LogCommands.of(region.descriptor().epoch(), List.of(next(txn)), featureLevel);
+    LogCommands entry = new LogCommands(rules, region.descriptor().epoch(), List.of(next(txn)));
     return Entries.apply(
             region, new LogEntry(region.appliedIndex() + 1, 1, Bytes.wrap(LogCodec.encode(entry))))
         .get(0);

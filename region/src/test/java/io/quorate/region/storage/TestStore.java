@@ -91,7 +91,7 @@ public final class TestStore implements AutoCloseable {
 
   /** Reports the cluster's level to the store, as each heartbeat does. */
   void learnFeatureLevel() {
-    store.useFormatsOf(database, featureLevel);
+    FeatureLevels.apply(featureLevel, store, database);
   }
 
   public int featureLevel() {
@@ -138,7 +138,7 @@ public final class TestStore implements AutoCloseable {
   SharedStore observed(Consumer<WriteBatch> beforeWrite) {
     SharedStore observed = new SharedStore(
         database.db(), database::family, beforeWrite.andThen(database::write), config);
-    observed.useFormatsOf(database, featureLevel);
+    FeatureLevels.apply(featureLevel, observed, database);
     return observed;
   }
 

@@ -6,7 +6,6 @@ import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Borders;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.lease.LeaseRecord;
@@ -43,8 +42,6 @@ public final class LeaseReaper {
     boolean isDropped(int namespace);
 
     LeasePeers peers(int namespace);
-
-    long featureLevel();
 
     /** Returns the monotonic time in nanoseconds. */
     long now();
@@ -139,8 +136,6 @@ public final class LeaseReaper {
     }
     List<KeyRange> ranges = ranges(owner, grant).stream().map(keys::visible).toList();
     LeasePeers peers = store.peers(keys.namespace());
-    return store.featureLevel() >= Protocol.CLOSED_LEASES
-        ? peers.revoke(grant.id(), grant.revision(), ranges, timeout)
-        : peers.deleteLeasedKeys(grant.id(), grant.revision(), ranges, timeout);
+    return peers.revoke(grant.id(), grant.revision(), ranges, timeout);
   }
 }

@@ -91,11 +91,6 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     }
 
     @Override
-    public long featureLevel() {
-      return engine.featureLevel();
-    }
-
-    @Override
     public long now() {
       return System.nanoTime();
     }

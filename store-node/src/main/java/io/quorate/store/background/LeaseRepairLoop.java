@@ -6,7 +6,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
@@ -50,9 +49,6 @@ final class LeaseRepairLoop {
   }
 
   void tick() throws InterruptedException {
-    if (engine.featureLevel() < Protocol.DISCARDING_MERGES) {
-      return;
-    }
     List<RegionHost> affected = engine.led().stream().filter(this::isAffected).toList();
     repaired.retainAll(affected.stream().map(RegionHost::descriptor).collect(Collectors.toSet()));
     for (RegionHost region : affected) {

@@ -52,13 +52,7 @@ public final class Readiness {
   /** Takes the report of a response. The responses of a store arrive one at a time. */
   public void onHeartbeat(HeartbeatResponse response) {
     StoreHealthReport next = response.getHealth();
-    if (!response.hasHealth()) {
-      report = next.toBuilder()
-          .setNeeded(
-              "the leading placement driver has an older version: run 'quorate server can-stop'")
-          .build();
-      incomplete = "";
-    } else if (next.hasFailuresSurvived()) {
+    if (next.hasFailuresSurvived()) {
       report = next;
       incomplete = incomplete.isEmpty() ? "" : next.getIncomplete();
     } else {

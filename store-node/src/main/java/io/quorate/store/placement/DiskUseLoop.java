@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 
 /**
- * Does the disk I/O that goes with heartbeats: measures the database, and begins with new formats
- * when the cluster allows them. The heartbeats must continue while the disk hangs, since they
- * report the stall.
+ * Does the disk I/O that goes with heartbeats: measures the database, and records the cluster's
+ * feature level. The heartbeats must continue while the disk hangs, since they report the stall.
  *
  * <p>Owner: {@link HeartbeatLoop}. Has its own thread. Thread-safe.
  */
@@ -31,7 +30,7 @@ final class DiskUseLoop implements AutoCloseable {
     this.engine = engine;
     this.thread = new TaskScheduler("store-" + store + "-disk");
     this.measurement =
-        thread.task("measurement of the database or change of its format", this::run);
+        thread.task("measurement of the database or record of the feature level", this::run);
   }
 
   /** Measures once on the calling thread, and then once per period. */
@@ -54,14 +53,12 @@ final class DiskUseLoop implements AutoCloseable {
 
   private void run() throws IOException {
     use = engine.database().diskUse();
-    long level = featureLevel;
-    recordLevel.accept(level);
-    engine.useFormatsOf(level);
+    recordLevel.accept(featureLevel);
   }
 
   @Override
   public void close() {
-    // An interrupt would close the files that a change of the format is opening.
+    // An interrupt would close the files that the record of the level is writing.
     thread.stop(Duration.ofSeconds(CLOSE_SECONDS));
   }
 }

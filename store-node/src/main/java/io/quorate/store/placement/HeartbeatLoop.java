@@ -218,7 +218,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     boolean first = !error.equals(lastRejection);
     lastRejection = error;
     // Only an unknown store can register again.
-    if (isRetired(error)) {
+    if (error.getRetired()) {
       if (first) {
         LOG.info("store is retired, and holds no more replicas: store={}", self.store());
       }
@@ -228,13 +228,6 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       LOG.error("PD rejected a heartbeat: store={} cause={}", self.store(), error.getMessage());
     }
     recovery.refused(error);
-  }
-
-  private boolean isRetired(PlacementError error) {
-    // A PD of release 0.8 or older says it only by this text.
-    return error.hasRetired()
-        ? error.getRetired()
-        : error.getMessage().startsWith("store " + self.store() + " is retired");
   }
 
   @Override

@@ -26,7 +26,6 @@ record NamespaceOracle(Oracle shared, Supplier<NamespaceTable> table, int namesp
         state.revision(),
         Math.min(info.getCompacted(), state.revision()),
         info.getAuthRevision(),
-        state.featureLevel(),
         state.term());
   }
 

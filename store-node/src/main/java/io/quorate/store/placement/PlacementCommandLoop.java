@@ -5,7 +5,6 @@ import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -163,14 +162,13 @@ public final class PlacementCommandLoop implements AutoCloseable {
             "the membership change is not supported by this version");
     };
     List<MembershipChange> together = new ArrayList<>(List.of(change(kind, order.getPeer())));
-    if (engine.featureLevel() >= Protocol.JOINT_CHANGES) {
-      order
-          .getAlsoPromotedList()
-          .forEach(peer -> together.add(change(MembershipChange.Kind.PROMOTE, peer)));
-      order
-          .getAlsoRemovedList()
-          .forEach(peer -> together.add(change(MembershipChange.Kind.REMOVE, peer)));
-    }
+
+    order
+        .getAlsoPromotedList()
+        .forEach(peer -> together.add(change(MembershipChange.Kind.PROMOTE, peer)));
+    order
+        .getAlsoRemovedList()
+        .forEach(peer -> together.add(change(MembershipChange.Kind.REMOVE, peer)));
     engine.region(new RegionId(order.getRegionId())).ifPresent(region -> {
       Runnable change = () -> change(region, Wire.epoch(order.getEpoch()), together);
       if (kind == MembershipChange.Kind.ADD_LEARNER) {

@@ -150,11 +150,7 @@ public final class PlacementOracle implements Oracle {
 
   private static OracleState state(io.quorate.client.placement.OracleState response) {
     return new OracleState(
-        response.revision(),
-        response.compacted(),
-        response.authRevision(),
-        response.featureLevel(),
-        response.term());
+        response.revision(), response.compacted(), response.authRevision(), response.term());
   }
 
   @Override

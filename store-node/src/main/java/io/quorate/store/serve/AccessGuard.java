@@ -31,7 +31,6 @@ import io.quorate.proto.WatchRequest;
 import io.quorate.region.engine.StoreEngine;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -253,9 +252,8 @@ public final class AccessGuard {
     }
   }
 
-  private Request confined(GuardedRequest request) {
-    return UntrustedSteps.confine(
-        request.request(), request.rights(), Objects.requireNonNull(view).featureLevel());
+  private static Request confined(GuardedRequest request) {
+    return UntrustedSteps.confine(request.request(), request.rights());
   }
 
   private void admitUser(GuardedRequest request) {

@@ -1,6 +1,5 @@
 package io.quorate.store.serve;
 
-import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.Request;
@@ -19,16 +18,15 @@ final class UntrustedSteps {
    *
    * @param rights of an authenticated user, who may be root of a namespace
    */
-  static Request confine(Request request, UserRights rights, long featureLevel) {
+  static Request confine(Request request, UserRights rights) {
     return switch (request.getBodyCase()) {
       case PREWRITE ->
         request.toBuilder()
             .setUntrusted(true)
             .setPrewrite(request.getPrewrite().toBuilder()
-                .setYielding(featureLevel >= Protocol.YIELDING_LOCKS
-                    && !request.getPrewrite().getReadsList().stream()
-                        .map(Wire::range)
-                        .allMatch(rights::mayWrite)))
+                .setYielding(!request.getPrewrite().getReadsList().stream()
+                    .map(Wire::range)
+                    .allMatch(rights::mayWrite)))
             .build();
       case COMMIT, ROLLBACK, CHECK_TXN, RESOLVE_LOCKS ->
         request.toBuilder().setUntrusted(true).build();

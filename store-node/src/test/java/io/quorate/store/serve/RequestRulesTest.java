@@ -11,7 +11,6 @@ import io.quorate.auth.Principal;
 import io.quorate.auth.Role;
 import io.quorate.auth.TxnSecret;
 import io.quorate.auth.User;
-import io.quorate.model.Protocol;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.etcd.auth.Permission;
@@ -79,13 +78,13 @@ class RequestRulesTest {
   @Test
   void aUserCannotHoldUpWritersOfKeysThatItMayNotWrite() throws ParseException {
     Request own = parse("txn {compares {range {start: 'a' end: 'b'}}}");
-    assertThat(UntrustedSteps.confine(own, WEB, 0)).isEqualTo(own);
+    assertThat(UntrustedSteps.confine(own, WEB)).isEqualTo(own);
     Request nested = parse("txn {failure {txn {success {range {range {start: 'r' end: 's'}}}}}}");
-    assertThat(UntrustedSteps.confine(nested, WEB, 0).getUntrusted()).isTrue();
+    assertThat(UntrustedSteps.confine(nested, WEB).getUntrusted()).isTrue();
   }
 
   private static Request confined(String request) throws ParseException {
-    return UntrustedSteps.confine(parse(request), WEB, Protocol.YIELDING_LOCKS);
+    return UntrustedSteps.confine(parse(request), WEB);
   }
 
   @ParameterizedTest
@@ -103,10 +102,6 @@ class RequestRulesTest {
         .isEqualTo(parse("untrusted: true prewrite {reads {start: 'a' end: 'b'}}"));
     String foreign = "prewrite {reads {start: 'r' end: 's'}}";
     assertThat(confined(foreign).getPrewrite().getYielding()).isTrue();
-    assertThat(UntrustedSteps.confine(parse(foreign), WEB, Protocol.YIELDING_LOCKS - 1)
-            .getPrewrite()
-            .getYielding())
-        .isFalse();
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.quorate.placement.node.admin;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.InboundCopies;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
@@ -149,8 +148,7 @@ public final class HistoryHost {
     if (!(due instanceof RetentionTracker.Compaction compaction)) {
       return Optional.of(due);
     }
-    boolean isMeasured =
-        table.lastId() > 0 && group.image().featureLevel() >= Protocol.NAMESPACE_ISOLATION;
+    boolean isMeasured = table.lastId() > 0;
     if (!isMeasured && !hasData()) {
       return Optional.empty();
     }

@@ -238,7 +238,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     refusal(request.getEnvelope())
         .ifPresentOrElse(
             refuse,
-            () -> group.proposeCopy(
+            () -> group.propose(
                 record, refuse, result -> respond(out, ChangeCopyResponse.getDefaultInstance())));
   }
 

@@ -2,7 +2,6 @@ package io.quorate.placement.node.admin;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.placement.cluster.ChangeNamespace;
@@ -82,17 +81,14 @@ public final class NamespaceHost {
       image.stores().keySet().forEach(store -> group.registry().order(store, List.of()));
     }
     long now = nanoTime.getAsLong();
-    boolean used =
-        table.version() > 0 || (backendQuota() > 0 && image.featureLevel() >= Protocol.NAMESPACES);
+    boolean used = table.version() > 0 || backendQuota() > 0;
     if (used && now - checkedNanos >= CHECK_NANOS) {
       checkedNanos = now;
       List<NamespaceStatus> all = group.usage(table.all()).orElse(List.of());
       all.forEach(this::check);
       if (all.isEmpty()) {
         followedNanos = now;
-      } else if (image.featureLevel() >= Protocol.NAMESPACE_ISOLATION
-          && now - followedNanos >= KnownGateways.SILENCE_NANOS
-          && !group.gateways().hasOldVersion(now)) {
+      } else if (now - followedNanos >= KnownGateways.SILENCE_NANOS) {
         identify(table);
       }
       meters.show(all);

@@ -7,10 +7,8 @@ import io.quorate.auth.Principal;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
-import io.quorate.namespace.NamespaceChanges;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeNamespace;
@@ -197,20 +195,14 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
     confirmed(request.getEnvelope(), refuse, revision -> {
       ClusterImage image = group.image();
       int next = image.nextNamespace();
-      // A member of an older version would not record the identity.
-      long identity = image.featureLevel() >= Protocol.NAMESPACE_ISOLATION ? newIdentity() : 0;
+
       ChangeNamespace change = new ChangeNamespace(
-          request.toBuilder().clearEnvelope().setIdentity(identity).build(),
+          request.toBuilder().clearEnvelope().setIdentity(newIdentity()).build(),
           hasRegion(next) ? next + 1 : next,
           revision);
       Optional<PlacementError> clash =
           portOfCluster(request, image).or(() -> refusalOfRoot(request, image));
-      if (image.featureLevel() < NamespaceChanges.featureLevel(request)) {
-        // Another member might not read the record. A cluster that has just started raises its
-        // level within seconds.
-        refuse.accept(PlacementErrors.of(
-            PlacementError.Code.BUSY, NamespaceChanges.needs(request, image.featureLevel())));
-      } else if (clash.isPresent()) {
+      if (clash.isPresent()) {
         refuse.accept(clash.get());
       } else if (image.with(change).proposalResult() instanceof ProposalResult.Refused refused) {
         refuse.accept(

@@ -1,9 +1,7 @@
 package io.quorate.placement.node.group;
 
-import io.quorate.model.Protocol;
 import io.quorate.proto.OracleRequest;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -20,28 +18,15 @@ public final class KnownGateways {
   /** When a gateway with this port has last asked. */
   private final Map<Integer, Long> ports = new ConcurrentHashMap<>();
 
-  private volatile OptionalLong oldVersionAt = OptionalLong.empty();
-
   /** Records a request for the namespaces from a process of the cluster. */
   public void onRequest(OracleRequest request, long nowNanos) {
     if (request.getGatewayPort() > 0 && request.getGatewayPort() <= PORT_MAX) {
       ports.put(request.getGatewayPort(), nowNanos);
-    }
-    if (request.getEnvelope().getFeatureLevel() < Protocol.NAMESPACE_ISOLATION) {
-      oldVersionAt = OptionalLong.of(nowNanos);
     }
   }
 
   public boolean listensOn(int port, long nowNanos) {
     Long at = ports.get(port);
     return at != null && nowNanos - at < SILENCE_NANOS;
-  }
-
-  /**
-   * Returns whether a gateway runs that serves namespaces, but cannot verify the tokens of one with
-   * an identity.
-   */
-  public boolean hasOldVersion(long nowNanos) {
-    return oldVersionAt.stream().anyMatch(at -> nowNanos - at < SILENCE_NANOS);
   }
 }

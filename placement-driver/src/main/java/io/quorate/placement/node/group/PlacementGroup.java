@@ -4,12 +4,10 @@ import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.PlacementTraffic;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.namespace.Selection;
-import io.quorate.placement.cluster.ChangeCopy;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.cluster.PlacementCodec;
@@ -142,9 +140,7 @@ public record PlacementGroup(
   public Set<RegionId> emptiedRegions() {
     ClusterImage image = image();
     NamespaceTable table = image.namespaces().table();
-    // An older store would give the neighbour the lease records of the dropped namespace.
-    if (image.featureLevel() < Protocol.DISCARDING_MERGES
-        || table.lastId() == table.all().size() - 1) {
+    if (table.lastId() == table.all().size() - 1) {
       return Set.of();
     }
     return registry
@@ -222,19 +218,6 @@ public record PlacementGroup(
             LOG.warn("sending a response failed: request={}", record.getClass().getSimpleName(), e);
           }
         });
-  }
-
-  /** Like {@link #propose}, unless another member might not read the record. */
-  public void proposeCopy(
-      ChangeCopy record, Consumer<PlacementError> refuse, Consumer<ProposalResult> done) {
-    if (image().featureLevel() >= Protocol.CLOSED_COPIES) {
-      propose(record, refuse, done);
-    } else {
-      refuse.accept(PlacementErrors.of(
-          PlacementError.Code.BUSY,
-          "closing a namespace needs feature level " + Protocol.CLOSED_COPIES
-              + ": upgrade all stores and placement drivers"));
-    }
   }
 
   /** Like {@link #propose}, for a change that a client requests in its namespace. */

@@ -127,7 +127,7 @@ public final class RebuildHost {
     return ClusterImage.EMPTY
         .with(new RestoreCluster(
             clusterId,
-            Protocol.FEATURE_LEVEL,
+            Protocol.FEATURE_LEVEL_MIN,
             0,
             1,
             new ClusterImage.Marks(0, 0, 0),

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record AdmissionRule(List<ServerMember> records) {
-  /** Why a server is refused. Servers of release 0.8 and older recognize these by their texts. */
+  /** Why a server is refused. */
   public enum Refusal {
     REMOVED(
         "the member has been permanently removed from the cluster. To add the machine again, run 'etcdctl member add'. "

@@ -8,6 +8,7 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.FeatureLevelRule;
 import io.quorate.placement.cluster.RaiseFeatureLevel;
+import io.quorate.placement.cluster.UpgradeRule;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.proto.Envelope;
@@ -15,13 +16,14 @@ import io.quorate.proto.MembersRequest;
 import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ public final class FeatureLevelHost {
       new RepeatedFailureLog("raising the feature level failed", LOG::info);
   private final MemberClient client;
   private final LongSupplier nanoTime;
+  private final Consumer<String> onFailure;
   private final AtomicBoolean raising = new AtomicBoolean();
 
   @GuardedBy("this")
@@ -56,6 +59,13 @@ public final class FeatureLevelHost {
   private long term;
 
   @GuardedBy("this")
+  private long termBeganNanos;
+
+  /** The stores that wait for {@link Protocol#FEATURE_LEVEL_MIN} before they open their data. */
+  @GuardedBy("this")
+  private final Set<StoreId> waiting = new HashSet<>();
+
+  @GuardedBy("this")
   private long roundAt;
 
   /** The requests to the other members before the first regions; null before them. */
@@ -64,26 +74,28 @@ public final class FeatureLevelHost {
 
   private record Report(long level, long atNanos) {}
 
-  public FeatureLevelHost(PlacementGroup group, MemberClient client, LongSupplier nanoTime) {
+  /** @param onFailure stops this PD */
+  public FeatureLevelHost(
+      PlacementGroup group,
+      MemberClient client,
+      LongSupplier nanoTime,
+      Consumer<String> onFailure) {
+    this.onFailure = onFailure;
     this.group = group;
     this.client = client;
     this.nanoTime = nanoTime;
     this.roundAt = nanoTime.getAsLong() - ROUND_NANOS;
   }
 
-  /** The level that a sender supports; builds that report none support the first. */
-  static long supported(Envelope envelope) {
-    return Math.max(Protocol.FEATURE_LEVEL, envelope.getFeatureLevel());
-  }
-
   /** Why a store cannot join: its build cannot read what the others may write. */
   public static Optional<PlacementError> refusalOfOldBuild(Envelope envelope, ClusterImage image) {
-    return supported(envelope) >= image.featureLevel()
+    return envelope.getFeatureLevel() >= image.featureLevel()
         ? Optional.empty()
         : Optional.of(PlacementErrors.of(
             PlacementError.Code.INVALID,
             "the cluster has feature level " + image.featureLevel() + ", this store supports "
-                + supported(envelope) + ": start it with the version that the other stores run"));
+                + envelope.getFeatureLevel()
+                + ": start it with the version that the other stores run"));
   }
 
   /** A store sent a heartbeat. */
@@ -91,7 +103,32 @@ public final class FeatureLevelHost {
     forgetEarlierTerm();
     stores.put(
         new StoreId(envelope.getFromStore()),
-        new Report(supported(envelope), nanoTime.getAsLong()));
+        new Report(envelope.getFeatureLevel(), nanoTime.getAsLong()));
+  }
+
+  /** A store runs although its cluster may not be upgraded yet. */
+  public void onRefusedHeartbeat(Envelope envelope) {
+    if (isOfStoreBeforeUpgrade(envelope)
+        && envelope.getClusterId() == group.image().clusterId()) {
+      onHeartbeat(envelope);
+    }
+  }
+
+  /** A store that starts repeats this request until its cluster is upgraded. */
+  public void onMembersRequest(Envelope envelope) {
+    if (isOfStoreBeforeUpgrade(envelope)
+        && envelope.getFeatureLevel() >= Protocol.FEATURE_LEVEL_MIN) {
+      synchronized (this) {
+        forgetEarlierTerm();
+        waiting.add(new StoreId(envelope.getFromStore()));
+      }
+    }
+  }
+
+  private boolean isOfStoreBeforeUpgrade(Envelope envelope) {
+    ClusterImage image = group.image();
+    return image.featureLevel() < Protocol.FEATURE_LEVEL_MIN
+        && image.stores().containsKey(new StoreId(envelope.getFromStore()));
   }
 
   /** What was reported to an earlier leader may be about a process that was replaced since. */
@@ -102,19 +139,10 @@ public final class FeatureLevelHost {
       term = current;
       stores.clear();
       members.clear();
+      waiting.clear();
+      termBeganNanos = nanoTime.getAsLong();
       founders = null;
     }
-  }
-
-  /** Live stores that do not support the level. */
-  public synchronized Set<StoreId> below(long level) {
-    Set<StoreId> below = new TreeSet<>();
-    levels(stores).forEach((store, supported) -> {
-      if (supported < level) {
-        below.add(store);
-      }
-    });
-    return below;
   }
 
   private <K> Map<K, Long> levels(Map<K, Report> reports) {
@@ -137,6 +165,7 @@ public final class FeatureLevelHost {
     long own = group.log().self().store();
     OptionalLong next;
     boolean roundDue;
+    Optional<String> refusal = Optional.empty();
     synchronized (this) {
       long now = nanoTime.getAsLong();
       roundDue = now - roundAt >= ROUND_NANOS;
@@ -145,9 +174,18 @@ public final class FeatureLevelHost {
       }
       forgetEarlierTerm();
       members.put(own, new Report(Protocol.FEATURE_LEVEL_MAX, now));
-      next = FeatureLevelRule.next(
-          image, MemberAddresses.ids(group.log().membership()), levels(members), levels(stores));
+      Set<Long> all = MemberAddresses.ids(group.log().membership());
+      if (image.featureLevel() >= Protocol.FEATURE_LEVEL_MIN) {
+        next = FeatureLevelRule.next(image, all, levels(members), levels(stores));
+      } else {
+        UpgradeRule rule = new UpgradeRule(image, all, levels(members), levels(stores), waiting);
+        refusal = rule.refusal();
+        next = rule.mayRaise(Duration.ofNanos(now - termBeganNanos))
+            ? OptionalLong.of(Protocol.FEATURE_LEVEL_MIN)
+            : OptionalLong.empty();
+      }
     }
+    refusal.ifPresent(onFailure);
     if (next.isPresent()) {
       raise(next.getAsLong(), () -> {});
     } else if (roundDue) {
@@ -227,6 +265,9 @@ public final class FeatureLevelHost {
   }
 
   private synchronized void onReport(long member, Envelope envelope) {
-    members.put(member, new Report(supported(envelope), nanoTime.getAsLong()));
+    // A server whose PD does not run yet responds too, without a cluster.
+    if (envelope.getClusterId() != 0 || envelope.getFeatureLevel() != 0) {
+      members.put(member, new Report(envelope.getFeatureLevel(), nanoTime.getAsLong()));
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.placement.node.member;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.HealthTracker;
 import io.quorate.health.PlacementVoters;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
@@ -193,7 +192,7 @@ public final class HealthHost {
       ListStoresResponse.Builder cluster, ClusterImage image, List<MemberStatus> members) {
     cluster.addAllPlacementMembers(members);
     ServerTable table = image.servers();
-    if (image.featureLevel() >= Protocol.INVITED_PLACEMENT && table.getServersCount() > 0) {
+    if (table.getServersCount() > 0) {
       cluster.setPlacementPlan(
           table.hasPlacement() ? table.getPlacement() : PlacementVoters.firstPlan(members));
     }

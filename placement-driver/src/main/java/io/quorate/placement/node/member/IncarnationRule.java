@@ -1,6 +1,5 @@
 package io.quorate.placement.node.member;
 
-import io.quorate.model.Protocol;
 import io.quorate.proto.MemberIncarnation;
 import io.quorate.proto.MemberState;
 import io.quorate.proto.MembersResponse;
@@ -29,10 +28,7 @@ record IncarnationRule(long self, Map<Long, MemberIncarnation> known) {
       // Before it claims a generation, a new directory may be a mistake that stops again.
       boolean tentative =
           id == state.getMemberId() && state.getJoining() && reported.getGeneration() == 0;
-      boolean newer = before == null
-          ? report.getFeatureLevel() >= Protocol.PLACEMENT_INCARNATIONS
-              || reported.getGeneration() > 0
-          : reported.getGeneration() > before.getGeneration();
+      boolean newer = before == null || reported.getGeneration() > before.getGeneration();
       if (id != self && !tentative && newer) {
         next.put(id, reported);
       }
@@ -55,15 +51,10 @@ record IncarnationRule(long self, Map<Long, MemberIncarnation> known) {
         .reduce(Math.max(1, own().getGeneration()), Math::max);
   }
 
-  /**
-   * Returns whether the other member refuses the earlier directories of this one, as far as the
-   * cluster's version can.
-   */
+  /** Returns whether the other member refuses the earlier directories of this one. */
   boolean isAcceptedBy(MembersResponse report) {
     MemberIncarnation recorded = report.getState().getIncarnationsMap().get(self);
-    return recorded == null
-        ? report.getFeatureLevel() < Protocol.PLACEMENT_INCARNATIONS
-        : recorded.equals(own());
+    return own().equals(recorded);
   }
 
   private Optional<MemberIncarnation> rival(MembersResponse report) {

@@ -82,9 +82,7 @@ public record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
       return new Step.Refuse(
           "the PD group has " + PlacementVoters.MAX_VOTERS + " voters: remove one first");
     }
-    return oldVersion()
-        .orElse(new Step.Change(
-            found.get().getRole() == Role.LEARNER ? Kind.PROMOTE : Kind.ADD_LEARNER));
+    return new Step.Change(found.get().getRole() == Role.LEARNER ? Kind.PROMOTE : Kind.ADD_LEARNER);
   }
 
   public Step remove(long id) {
@@ -105,21 +103,9 @@ public record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
       return new Step.Refuse("without PD member " + id
           + " the group has no majority: start or remove the members " + down + " first");
     }
-    return oldVersion()
-        .orElse(
-            found.get().getRole() == Role.LEADER
-                ? new Step.TransferLeadership()
-                : new Step.Change(Kind.REMOVE));
-  }
-
-  private Optional<Step> oldVersion() {
-    return voters().stream()
-        .filter(voter -> voter.getUp() && voter.getFeatureLevel() == 0)
-        .findFirst()
-        .map(
-            voter -> new Step.Wait(
-                "PD member " + voter.getMemberId()
-                    + " has not reported that it can change the group: upgrade it if it runs an older version"));
+    return found.get().getRole() == Role.LEADER
+        ? new Step.TransferLeadership()
+        : new Step.Change(Kind.REMOVE);
   }
 
   private Optional<MemberStatus> find(long id) {

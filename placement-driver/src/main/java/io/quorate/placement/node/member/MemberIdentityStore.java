@@ -145,6 +145,11 @@ public final class MemberIdentityStore implements AutoCloseable {
     identity = changed;
   }
 
+  /** Returns the recorded feature level; 0 if there is none. */
+  public long level() {
+    return directory.level();
+  }
+
   /** Records the cluster's feature level. The record is durable when the method returns. */
   public void recordLevel(long level) {
     directory.recordLevel(level);

@@ -46,7 +46,7 @@ public record OfferRule(ListStoresResponse cluster) {
     Optional<MemberStatus> displaced = voters.displacedBy(store.get());
     List<MemberStatus> others =
         members.stream().filter(pd -> !displaced.equals(Optional.of(pd))).toList();
-    if (!(new MemberChangeRule(others, Protocol.INVITED_PLACEMENT).add(id)
+    if (!(new MemberChangeRule(others, Protocol.FEATURE_LEVEL_MIN).add(id)
         instanceof Step.Change step)) {
       return apply();
     }

@@ -4,7 +4,6 @@ import io.quorate.api.Internal;
 import io.quorate.health.ClusterHealth;
 import io.quorate.health.PlacementVoters;
 import io.quorate.model.HostPort;
-import io.quorate.model.Protocol;
 import io.quorate.model.ServerMembers;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ChangeServerResponse.Refusal;
@@ -268,8 +267,7 @@ public record ServerChangeRule(ListStoresResponse cluster) {
   /** Returns why the PD group cannot have this size; empty if it can. */
   String resizeRefusal(int size) {
     if (!cluster.hasPlacementPlan()) {
-      return "only a cluster of servers with feature level " + Protocol.INVITED_PLACEMENT
-          + " keeps the size of its PD group: upgrade all processes, or use 'quorate pd add'";
+      return "only a cluster of servers keeps the size of its PD group: use 'quorate pd add'";
     } else if (size < 1 || size > PlacementVoters.MAX_VOTERS || size % 2 == 0) {
       return "the size of the PD group must be 1, 3, 5 or 7, not " + size;
     }

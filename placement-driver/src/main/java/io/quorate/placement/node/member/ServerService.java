@@ -156,13 +156,6 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
   }
 
   private Decision decide(ChangeServerRequest request, ServerChangeRule rule) {
-    if (group.image().featureLevel() < Protocol.SERVER_MEMBERS) {
-      return rule.refuse(
-          Refusal.UNSUPPORTED,
-          "members can be changed from feature level " + Protocol.SERVER_MEMBERS
-              + ", the cluster has " + group.image().featureLevel()
-              + ": start all processes with this version, and retry");
-    }
     Supplier<ClusterHealth> now = () -> health.evaluate().orElseThrow();
     return switch (request.getChangeCase()) {
       case ADD -> rule.add(request.getAdd());

@@ -1,7 +1,6 @@
 package io.quorate.placement.node.recovery;
 
 import io.quorate.concurrent.Futures;
-import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.AllocateIds;
 import io.quorate.placement.cluster.BeginEpoch;
 import io.quorate.placement.cluster.ClusterImage;
@@ -88,7 +87,7 @@ public final class EpochHost {
 
   private boolean isDue(BeginEpoch record) {
     ClusterImage image = group.machine().image();
-    return image.featureLevel() >= Protocol.CLUSTER_EPOCHS && record.isDue(image);
+    return record.isDue(image);
   }
 
   private CompletableFuture<?> begin(BeginEpoch record, long term) {

@@ -9,7 +9,6 @@ import io.quorate.model.Wire;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
-import io.quorate.placement.node.member.FeatureLevelHost;
 import io.quorate.placement.recovery.GiveUpStore;
 import io.quorate.placement.recovery.StuckRegion;
 import io.quorate.placement.recovery.Survivor;
@@ -40,12 +39,9 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryService.class);
   private static final int REGIONS_SHOWN = 1_000;
 
-  /** Survivors must read the log command that lets a region go on without its majority. */
-  private static final int RECOVERY_LEVEL = 2;
-
   private final PlacementGroup group;
   private final RecoveryHost recovery;
-  private final FeatureLevelHost levels;
+
   private final Duration timeout;
   private final RebuildService rebuild;
 
@@ -56,12 +52,11 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
   public RecoveryService(
       PlacementGroup group,
       RecoveryHost recovery,
-      FeatureLevelHost levels,
       Duration timeout,
       Optional<Function<String, CompletableFuture<String>>> hash) {
     this.group = group;
     this.recovery = recovery;
-    this.levels = levels;
+
     this.timeout = timeout;
     this.rebuild = new RebuildService(group, recovery, hash);
   }
@@ -80,11 +75,6 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
       refusal = lost.isEmpty()
           ? Optional.of(invalid("list the lost stores"))
           : lost.stream().flatMap(store -> alive(store).stream()).findFirst();
-    }
-    Set<StoreId> old = levels.below(RECOVERY_LEVEL);
-    if (refusal.isEmpty() && !old.isEmpty()) {
-      refusal = Optional.of(invalid("the stores " + old
-          + " run a version that cannot recover regions: upgrade them first, then retry"));
     }
     if (refusal.isPresent()) {
       respond(out, error(refusal.get()));

@@ -339,7 +339,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       }
     };
     if (change.hasCopy()) {
-      group.proposeCopy(
+      group.propose(
           new ChangeCopy(
               namespace, change.getCopy(), change.toBuilder().clearCopy().build()),
           refuse,

@@ -7,7 +7,6 @@ import io.quorate.auth.ClusterKey;
 import io.quorate.auth.PasswordHashes;
 import io.quorate.auth.Principal;
 import io.quorate.auth.User;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.namespace.Selection;
@@ -134,10 +133,6 @@ final class LoginHost {
   private static Optional<String> refusal(Login login, NamespaceInfo namespace, User user) {
     if (namespace.getId() == NamespaceKeys.DEFAULT) {
       return Optional.empty();
-    }
-    int needed = namespace.getIdentity() == 0 ? Protocol.NAMESPACES : Protocol.NAMESPACE_ISOLATION;
-    if (login.byGateway() && login.request().getEnvelope().getFeatureLevel() < needed) {
-      return Optional.of("quorate: this gateway is too old for the namespace: upgrade it");
     }
     return PasswordHashes.isTooCostly(user.passwordHash())
         ? Optional.of("quorate: the password was hashed with a bcrypt cost above "

@@ -2,7 +2,6 @@ package io.quorate.placement.node.serve;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.node.group.RebuildHost;
@@ -63,6 +62,7 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
       refusal = Envelopes.refusalOfStore(request.getEnvelope(), now);
     }
     if (refusal.isPresent()) {
+      levels.onRefusedHeartbeat(request.getEnvelope());
       send(HeartbeatResponse.newBuilder().setError(refusal.get()).build());
     } else {
       recovery.onHeartbeat(
@@ -86,11 +86,8 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   @Override
   public synchronized void send(HeartbeatResponse response) {
     ClusterImage now = image.get();
-    HeartbeatResponse.Builder complete = response.toBuilder();
-    if (now.featureLevel() >= Protocol.CLUSTER_EPOCHS) {
-      complete.setCounters(now.counters());
-    }
-    super.send(complete
+    super.send(response.toBuilder()
+        .setCounters(now.counters())
         .setClockMs(System.currentTimeMillis())
         .setHealth(health.report(store))
         .setNamespacesVersion(now.namespaces().table().version())

@@ -106,6 +106,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
       return;
     }
     if (group.log().leadership().leading()) {
+      levels.onMembersRequest(request.getEnvelope());
       respondWithMembers(request, out);
     } else {
       // A client that has lost the leader learns the new one without polling.
@@ -168,7 +169,8 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
 
   @Override
   public void joinStore(JoinStoreRequest request, StreamObserver<JoinStoreResponse> out) {
-    if (group.rebuild().isCollecting()) {
+    if (group.rebuild().isCollecting()
+        && Envelopes.refusalOfOldRelease(request.getEnvelope()).isEmpty()) {
       respond(
           out,
           group.registry().isLeading()

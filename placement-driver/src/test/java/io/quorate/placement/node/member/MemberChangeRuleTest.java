@@ -46,11 +46,9 @@ class MemberChangeRuleTest {
   void removedIdsAndOlderVersionsAreNotAdded() {
     MemberStatus older =
         up(2, Role.WAITING).toBuilder().setFeatureLevel(LEVEL - 1).build();
-    MemberStatus oldVoter = up(3, Role.VOTER).toBuilder().setFeatureLevel(0).build();
 
     assertThat(group(up(2, Role.REMOVED)).add(2)).isInstanceOf(Step.Refuse.class);
     assertThat(group(older).add(2)).isInstanceOf(Step.Refuse.class);
-    assertThat(group(up(2, Role.WAITING), oldVoter).add(2)).isInstanceOf(Step.Wait.class);
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.quorate.region.command.codec;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.BelowCompacted;
@@ -239,7 +238,7 @@ public final class LogCodec {
   }
 
   private static void write(ByteWriter out, Restore restore) {
-    boolean withTtl = restore.featureLevel() >= Protocol.KEY_OPERATIONS;
+    boolean withTtl = restore.kvs().stream().anyMatch(kv -> kv.version().ttlMillis() > 0);
     if (withTtl) {
       out.putByte(RESTORE_WITH_TTL).putByte(restore.newestWins() ? 1 : 0);
     } else {

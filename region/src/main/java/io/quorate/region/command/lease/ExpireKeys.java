@@ -2,7 +2,6 @@ package io.quorate.region.command.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
@@ -33,11 +32,6 @@ public record ExpireKeys(List<Expired> keys)
 
   public ExpireKeys {
     keys = List.copyOf(keys);
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.KEY_OPERATIONS;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.quorate.region.command.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
@@ -33,10 +32,6 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
    */
   record Attach(long id, long grantRevision, KeyRange range, long ownerRevision)
       implements LeaseKeyCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<Bytes> routes() {
@@ -110,11 +105,6 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
     }
 
     @Override
-    public int featureLevel() {
-      return Protocol.CLOSED_LEASES;
-    }
-
-    @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
       KeyRange region = view.descriptor().range();
       Outcome done = done(id, grantRevision, applyPosition, List.of(region), 0, false);
@@ -150,11 +140,6 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
   record DeleteKeys(Bytes at, long id, long grantRevision) implements LeaseKeyCommand {
     /** Maximum number of keys deleted by one entry. Part of rule version 1. */
     public static final int MAX_KEYS = 100_000;
-
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<Bytes> routes() {

@@ -2,7 +2,6 @@ package io.quorate.region.command.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
@@ -39,10 +38,6 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    * @param ttl TTL in seconds, already within the limits
    */
   record Grant(long id, long ttl) implements LeaseOwnerCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public boolean addsData() {
@@ -80,10 +75,6 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    *     effect, since another leader may have renewed the lease. 0 means a client's request
    */
   record Revoke(long id, long grantRevision, long term) implements LeaseOwnerCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<Bytes> routes() {
@@ -135,11 +126,6 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     public Checkpoint {
       entries = List.copyOf(entries);
-    }
-
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
     }
 
     @Override
@@ -195,10 +181,6 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    * @param range range of the region that registers
    */
   record Register(long id, KeyRange range) implements LeaseOwnerCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<Bytes> routes() {
@@ -230,10 +212,6 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
   /** Removes a revoked lease after all its keys are deleted. Idempotent. */
   record Finish(long id, long grantRevision) implements LeaseOwnerCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<Bytes> routes() {

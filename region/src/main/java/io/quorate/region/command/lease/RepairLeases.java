@@ -2,7 +2,6 @@ package io.quorate.region.command.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
@@ -47,11 +46,6 @@ public record RepairLeases(List<Foreign> foreign, List<Bytes> keys, long checked
   public RepairLeases {
     foreign = List.copyOf(foreign);
     keys = List.copyOf(keys);
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.DISCARDING_MERGES;
   }
 
   @Override

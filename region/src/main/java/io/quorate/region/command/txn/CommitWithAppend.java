@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
@@ -29,10 +28,6 @@ import java.util.function.ObjLongConsumer;
  */
 public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, int sub)
     implements TransactionCommand {
-  @Override
-  public int featureLevel() {
-    return Protocol.KEY_OPERATIONS;
-  }
 
   @Override
   public boolean needsRevision() {

@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.OperationProperties;
@@ -58,11 +57,6 @@ public record DeleteLockedKeys(TxnId txn, long revision, Bytes from, int sub, in
         && (lock.isCommittedDeletion()
             ? revision == lock.minCommit()
             : revision >= lock.minCommit());
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.SHORT_DELETION_STEPS;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.OperationProperties;
@@ -31,11 +30,6 @@ public record DeleteTxnRecords(List<Decided> txns)
 
   public DeleteTxnRecords {
     txns = List.copyOf(txns);
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.Outcome;
@@ -101,13 +100,6 @@ public record LastAgentCommit(
   @Override
   public long claims() {
     return commit.claims();
-  }
-
-  @Override
-  public int featureLevel() {
-    return append.isPresent() || commit.what().writes().size() > 1
-        ? Protocol.WIDE_LAST_AGENTS
-        : Protocol.LAST_AGENT_COMMITS;
   }
 
   @Override

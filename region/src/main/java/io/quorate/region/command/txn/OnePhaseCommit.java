@@ -78,11 +78,6 @@ public record OnePhaseCommit(TxnId txn, long start, ReadWriteSet what)
   }
 
   @Override
-  public int featureLevel() {
-    return what.featureLevel();
-  }
-
-  @Override
   public boolean addsData() {
     return what.addsData();
   }

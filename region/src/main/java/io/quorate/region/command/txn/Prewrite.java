@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.IdempotencyKey;
@@ -207,13 +206,6 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
         ? Optional.empty()
         : Optional.of(
             record.isCommitted() ? Refusal.committed(record.committed()) : Refusal.ROLLED_BACK);
-  }
-
-  @Override
-  public int featureLevel() {
-    return Math.max(
-        what.featureLevel(),
-        lockHolder.yielding() ? Protocol.YIELDING_LOCKS : Protocol.FEATURE_LEVEL);
   }
 
   @Override

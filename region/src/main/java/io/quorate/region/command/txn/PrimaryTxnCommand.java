@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LogCommands;
@@ -94,11 +93,6 @@ public sealed interface PrimaryTxnCommand
     }
 
     @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
-
-    @Override
     public List<KeyRange> reaches() {
       return ranges;
     }
@@ -158,11 +152,6 @@ public sealed interface PrimaryTxnCommand
     }
 
     @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
-
-    @Override
     public List<KeyRange> reaches() {
       return ranges;
     }
@@ -194,10 +183,6 @@ public sealed interface PrimaryTxnCommand
    * coordinator seems to be dead.
    */
   record Abandon(TxnId txn, long start, Bytes key) implements PrimaryTxnCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<KeyRange> reaches() {
@@ -233,10 +218,6 @@ public sealed interface PrimaryTxnCommand
    * revision can continue.
    */
   record Push(TxnId txn, Bytes key, long above) implements PrimaryTxnCommand {
-    @Override
-    public int featureLevel() {
-      return Protocol.FEATURE_LEVEL;
-    }
 
     @Override
     public List<KeyRange> reaches() {

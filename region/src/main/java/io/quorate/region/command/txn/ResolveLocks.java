@@ -2,7 +2,6 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.OperationProperties;
@@ -50,11 +49,6 @@ public record ResolveLocks(List<Resolution> resolutions)
 
   public ResolveLocks {
     resolutions = List.copyOf(resolutions);
-  }
-
-  @Override
-  public int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.quorate.region.serve.txn;
 import io.quorate.admission.BackgroundBudget.Work;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.LeaseCommand;
@@ -99,10 +98,6 @@ public final class DeletionSteps {
     return context.store().locks();
   }
 
-  private boolean hasShortSteps() {
-    return oracle.newestKnown().featureLevel() >= Protocol.SHORT_DELETION_STEPS;
-  }
-
   /** Queues an admitted call. If it commits a range lock, it becomes one step of the deletion. */
   public void resolve(Call call, ResolveLocks command) {
     Optional<DeleteLockedKeys> step = nextStep(command, STEP_KEYS);
@@ -138,7 +133,7 @@ public final class DeletionSteps {
   }
 
   private void submit(Call call, ResolveLocks command, int keys, Runnable done) {
-    Optional<DeleteLockedKeys> step = hasShortSteps() ? nextStep(command, keys) : Optional.empty();
+    Optional<DeleteLockedKeys> step = nextStep(command, keys);
     writes.add(call.as(step.isPresent() ? step.get() : command, response -> done.run()));
   }
 
@@ -172,10 +167,8 @@ public final class DeletionSteps {
    * @return false if the write need not or cannot wait
    */
   public boolean delay(Call call, Runnable then) {
-    if (!locks().hasRangeLocks()
-        || context.term() == 0
-        || !hasShortSteps()
-        || waiting.size() >= MAX_WAITING) {
+    if (!locks().hasRangeLocks() || context.term() == 0 || waiting.size() >= MAX_WAITING) {
+
       return false;
     }
     Waiting write = new Waiting(call, singleKeys(call), then);

@@ -79,7 +79,7 @@ final class IdleDetector implements LogListener {
       }
     } else if (quietTicks.incrementAndGet() >= QUIET_TICKS) {
       quietTicks.set(0);
-      if (hub.awaitsIdlePeriod() && store.isEnabled() && raft.leadership().leading()) {
+      if (hub.awaitsIdlePeriod() && raft.leadership().leading()) {
         context.post(this::begin);
       }
     }

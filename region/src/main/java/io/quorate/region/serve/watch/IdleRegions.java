@@ -3,7 +3,6 @@ package io.quorate.region.serve.watch;
 import io.quorate.api.Internal;
 import io.quorate.concurrent.Futures;
 import io.quorate.failure.CorruptDataException;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.raft.ReplicaId;
@@ -26,7 +25,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,7 +145,7 @@ public final class IdleRegions implements IdlePeriod.SharedRevision {
   private record Waiter(long revision, Runnable done) {}
 
   private final Oracle oracle;
-  private final LongSupplier featureLevel;
+
   private final Function<RegionId, Optional<? extends WatchedRegion>> regions;
   private final BiConsumer<StoreId, byte[]> sender;
   private final TermChanges termChanges;
@@ -168,20 +166,17 @@ public final class IdleRegions implements IdlePeriod.SharedRevision {
   /**
    * Creates the state of a process that has just started.
    *
-   * @param featureLevel returns the cluster's level; below it other stores may not know the
-   *     messages
    * @param regions finds a replica of this store
    * @param sender sends a message to another store; it may be lost, late or repeated
    * @param random distinguishes this process from earlier ones of the store
    */
   public IdleRegions(
       Oracle oracle,
-      LongSupplier featureLevel,
       Function<RegionId, Optional<? extends WatchedRegion>> regions,
       BiConsumer<StoreId, byte[]> sender,
       RandomGenerator random) {
     this.oracle = oracle;
-    this.featureLevel = featureLevel;
+
     this.regions = regions;
     this.sender = sender;
     this.termChanges = new TermChanges(random.nextLong(1, Long.MAX_VALUE / 2));
@@ -189,10 +184,6 @@ public final class IdleRegions implements IdlePeriod.SharedRevision {
   }
 
   // ------------------------------------------------------------------ Calls of the replicas
-
-  boolean isEnabled() {
-    return featureLevel.getAsLong() >= Protocol.IDLE_REGIONS;
-  }
 
   /** Returns a period that must be passed to {@link #seekSupport}, or be ended. */
   Period newPeriod(RegionId region, Consumer<IdlePeriod> onSupported) {

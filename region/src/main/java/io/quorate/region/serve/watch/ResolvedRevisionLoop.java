@@ -7,10 +7,8 @@ import io.quorate.region.order.ResolvedRevision;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -33,19 +31,6 @@ public final class ResolvedRevisionLoop {
   private final IdleRegions idle;
   private final Set<WatchedRegion> wanted = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean requestInFlight = new AtomicBoolean();
-
-  /** Creates a loop that confirms each region by itself, also an idle one. */
-  public ResolvedRevisionLoop(Oracle oracle, ResolvedRevisionTransport followers) {
-    this(
-        oracle,
-        followers,
-        new IdleRegions(
-            oracle,
-            () -> 0,
-            id -> Optional.empty(),
-            (to, bytes) -> {},
-            ThreadLocalRandom.current()));
-  }
 
   public ResolvedRevisionLoop(
       Oracle oracle, ResolvedRevisionTransport followers, IdleRegions idle) {
