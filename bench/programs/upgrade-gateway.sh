@@ -2,7 +2,7 @@
 
 gateway=127.0.0.1:$((base_port + 40))
 gateway_pid= client_pid=
-# The user of the gateway's client; empty if the old build has no namespaces.
+# The user of the gateway's client.
 tenant=
 
 start_gateway() { # build
@@ -66,27 +66,22 @@ stop_gateway_client() {
   [ "$found" = "$(cat "$work/count")" ] || die "the last put through the gateway is lost: found $found"
 }
 
-has_derived_key() { [[ $(new_token | cut -d. -f1) == eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCIsImtpZCI6* ]]; }
+has_counted() { local count; count=$(cat "$work/count"); ((${count:-0} >= $1)); }
 
-# After the upgrade of all other processes the gateway follows. One of the old build then serves the tenant only if it knows such keys.
-upgrade_gateway() { # feature level of the old build
-  local token='' derived_keys_level=11
+# After the upgrade of all other processes the gateway follows. One of the old build still serves the tenant.
+upgrade_gateway() {
+  local token='' before
   stop_gateway_client
   stop_gateway
   start_gateway "$quorate"
-  [ -n "$tenant" ] || add_tenant "$quorate"
+  before=$(cat "$work/count")
   start_gateway_client
-  until_true 60 "the tenant's tokens have a key of their own" has_derived_key
-  sleep 2
+  until_true 60 "the new gateway has served ten puts" has_counted $((before + 10))
   stop_gateway_client
   stop_gateway
   start_gateway "$old_quorate"
-  if (($1 < derived_keys_level)); then
-    [[ $(login) == *'too old'* ]] || die "a gateway of the old build lets the tenant log in"
-  else
-    token=$(new_token)
-    [[ $(post kv/range '{"key": "Y291bnQ="}') == *"\"value\":\"$(printf %s "$(cat "$work/count")" | base64)\""* ]] \
-      || die "a gateway of the old build does not serve the tenant"
-  fi
+  token=$(new_token)
+  [[ $(post kv/range '{"key": "Y291bnQ="}') == *"\"value\":\"$(printf %s "$(cat "$work/count")" | base64)\""* ]] \
+    || die "a gateway of the old build does not serve the tenant"
   stop_gateway
 }

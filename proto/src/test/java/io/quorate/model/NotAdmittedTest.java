@@ -21,19 +21,6 @@ class NotAdmittedTest {
     assertThat(NotAdmitted.in(sent.toResponse())).contains(sent);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "true, the member has been permanently removed from the cluster. To add the machine again",
-    "false, another member has this peer URL. Check --name"
-  })
-  void theTextOfAnOlderPdIsRead(boolean removed, String message) {
-    NotAdmitted sent = new NotAdmitted(removed, message);
-    assertThat(NotAdmitted.in(sent.toError().toBuilder().clearAdmission().build()))
-        .contains(sent);
-    assertThat(NotAdmitted.in(sent.toResponse().toBuilder().clearAdmission().build()))
-        .contains(sent);
-  }
-
   @Test
   void anUnknownCodeIsARefusalAndNoRemoval() {
     PlacementError later =

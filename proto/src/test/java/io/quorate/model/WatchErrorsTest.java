@@ -15,14 +15,4 @@ class WatchErrorsTest {
     assertThat(isNoMemory(WatchErrors.noMemory("detail"), "other words")).isTrue();
     assertThat(isNoMemory(WatchErrors.preempted(), WatchErrors.NO_MEMORY)).isFalse();
   }
-
-  @Test
-  void olderStoresAreUnderstoodByTheirText() {
-    RegionError older = RegionError.newBuilder()
-        .setServerBusy(RegionError.ServerBusy.getDefaultInstance())
-        .build();
-    assertThat(isNoMemory(older, "the memory for watches is in use: close watches"))
-        .isTrue();
-    assertThat(isNoMemory(older, "an older watch needs the memory")).isFalse();
-  }
 }

@@ -1,7 +1,5 @@
 package io.quorate.cli.admin;
 
-import static org.awaitility.Awaitility.await;
-
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;

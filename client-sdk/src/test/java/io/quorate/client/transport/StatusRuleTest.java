@@ -33,11 +33,6 @@ class StatusRuleTest {
         .isTrue();
     assertThat(
             StatusRule.refusesIdentity(
-                "only cluster processes may send this request: start this process with the cluster's --cluster-key"))
-        .as("a server of release 0.8")
-        .isTrue();
-    assertThat(
-            StatusRule.refusesIdentity(
                 "authentication is enabled, but this placement driver has no key: start it with --cluster-key"))
         .isFalse();
   }

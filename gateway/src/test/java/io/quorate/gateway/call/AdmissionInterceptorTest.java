@@ -16,6 +16,8 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
+import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.TxnResponse;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ class AdmissionInterceptorTest {
 
   private final FairGate gate = new FairGate(new FairQueue.Windows(1, 1), () -> 0, tick -> {});
   private final BlockingQueue<Runnable> starts = new LinkedBlockingQueue<>();
-  private final ArrayDeque<StreamObserver<PutResponse>> running = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> running = new ArrayDeque<>();
   private final List<String> started = new ArrayList<>();
   private String tenant = "";
   private final List<String> flows = new ArrayList<>();
@@ -53,7 +55,13 @@ class AdmissionInterceptorTest {
       public void put(PutRequest request, StreamObserver<PutResponse> response) {
         started.add(request.getKey().toStringUtf8());
         flows.add(CallMemory.current().flow());
-        running.add(response);
+        running.add(() -> respond(response, PutResponse.getDefaultInstance()));
+      }
+
+      @Override
+      public void txn(TxnRequest request, StreamObserver<TxnResponse> response) {
+        started.add(request.getSuccess(0).getRequestPut().getKey().toStringUtf8());
+        running.add(() -> respond(response, TxnResponse.getDefaultInstance()));
       }
     });
     builder.intercept(new AdmissionInterceptor(
@@ -79,11 +87,26 @@ class AdmissionInterceptorTest {
             .build());
   }
 
+  /** Writes two keys, so that the call's share is not left to a store. */
+  private Future<TxnResponse> txn(String from, String key, int bytes) {
+    tenant = from;
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder()
+        .getRequestPutBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setValue(ByteString.copyFrom(new byte[bytes]));
+    txn.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("other"));
+    return KVGrpc.newFutureStub(channel).txn(txn.build());
+  }
+
+  private static <T> void respond(StreamObserver<T> call, T response) {
+    call.onNext(response);
+    call.onCompleted();
+  }
+
   private void respondToAll() {
     while (!running.isEmpty()) {
-      StreamObserver<PutResponse> response = running.remove();
-      response.onNext(PutResponse.getDefaultInstance());
-      response.onCompleted();
+      running.remove().run();
       while (!starts.isEmpty()) {
         starts.remove().run();
       }
@@ -92,10 +115,10 @@ class AdmissionInterceptorTest {
 
   @Test
   void aSmallCallPassesAFloodAndACancelledOneNeverStarts() {
-    Future<PutResponse> first = put("flood", "first", 64 << 10);
-    Future<PutResponse> cancelled = put("flood", "cancelled", 64 << 10);
-    Future<PutResponse> last = put("flood", "last", 64 << 10);
-    Future<PutResponse> small = put("light", "small", 1);
+    Future<TxnResponse> first = txn("flood", "first", 64 << 10);
+    Future<TxnResponse> cancelled = txn("flood", "cancelled", 64 << 10);
+    Future<TxnResponse> last = txn("flood", "last", 64 << 10);
+    Future<TxnResponse> small = txn("light", "small", 1);
     cancelled.cancel(true);
 
     respondToAll();
@@ -129,10 +152,10 @@ class AdmissionInterceptorTest {
   @Test
   void aCallThatWaitsForTheRateHoldsUpNoOther() {
     rate = 1;
-    Future<PutResponse> first = put("tenant", "takes the tokens of minutes", 2 << 20);
-    Future<PutResponse> waiting = put("tenant", "waits", 64 << 10);
-    Future<PutResponse> refused = put("tenant", "finds no memory to wait", WAITING_BYTES);
-    Future<PutResponse> small = put("tenant", "small", 1);
+    Future<TxnResponse> first = txn("tenant", "takes the tokens of minutes", 2 << 20);
+    Future<TxnResponse> waiting = txn("tenant", "waits", 64 << 10);
+    Future<TxnResponse> refused = txn("tenant", "finds no memory to wait", WAITING_BYTES);
+    Future<TxnResponse> small = txn("tenant", "small", 1);
 
     assertThat(gate.waiting()).isOne();
     respondToAll();
@@ -147,8 +170,8 @@ class AdmissionInterceptorTest {
   @Test
   void aCallThatHasWaitedForTheRateDoesNotPassTheFairQueue() throws InterruptedException {
     rate = 512;
-    Future<PutResponse> first = put("tenant", "first", 3 << 20);
-    Future<PutResponse> second = put("tenant", "second", 64 << 10);
+    Future<TxnResponse> first = txn("tenant", "first", 3 << 20);
+    Future<TxnResponse> second = txn("tenant", "second", 64 << 10);
     if (gate.waiting() == 0) {
       Objects.requireNonNull(starts.poll(1, TimeUnit.MINUTES)).run();
     }

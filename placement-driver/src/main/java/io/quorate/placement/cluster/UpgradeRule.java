@@ -4,7 +4,6 @@ import io.quorate.model.GivenUp;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +27,7 @@ public record UpgradeRule(
     Map<StoreId, Long> storeLevels,
     Set<StoreId> waiting) {
   /** A running store reports to a new leader well within this time. */
-  static final Duration SILENCE = Duration.ofSeconds(10);
+  static final long SILENCE_NANOS = 10_000_000_000L;
 
   /** Returns the message for a PD that has found an old process. */
   public static String refusal(String process) {
@@ -45,11 +44,11 @@ public record UpgradeRule(
         .map(UpgradeRule::refusal);
   }
 
-  /** @param led time for which this PD has been the leader */
-  public boolean mayRaise(Duration led) {
+  /** @param ledNanos time for which this PD has been the leader */
+  public boolean mayRaise(long ledNanos) {
     boolean allKnown = memberLevels.keySet().containsAll(members)
         && stores().allMatch(id -> storeLevels.containsKey(id) || waiting.contains(id));
-    return refusal().isEmpty() && (allKnown || led.compareTo(SILENCE) >= 0);
+    return refusal().isEmpty() && (allKnown || ledNanos >= SILENCE_NANOS);
   }
 
   private static boolean isOld(@Nullable Long level) {

@@ -458,7 +458,7 @@ final class PlacementNodeAssembly {
             rebuild::image,
             () -> PlacementErrors.notLeader(leader.get()),
             System::nanoTime,
-            () -> config.registry().following(settings.current().schedule()),
+            () -> settings.current().schedule().applyTo(config.registry()),
             metrics),
         rebuild,
         settings,

@@ -1,10 +1,6 @@
 package io.quorate.placement.registry;
 
-import io.quorate.placement.schedule.ScheduleConfig;
-import io.quorate.placement.schedule.Setting;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -34,18 +30,6 @@ public record RegistryLimits(
 
   public RegistryLimits withStaleReplicaAge(Duration age) {
     return with(builder -> builder.staleReplicaAge = age);
-  }
-
-  /** Returns these limits with those that the schedulers' settings give. */
-  public RegistryLimits following(ScheduleConfig schedule) {
-    RegistryLimits limits = schedule.isGiven(Setting.STALE_REPLICA_AGE)
-        ? withStaleReplicaAge(schedule.time(Setting.STALE_REPLICA_AGE))
-        : this;
-    Duration down = schedule.time(Setting.MAX_STORE_DOWN_TIME);
-    Duration silent = Collections.min(List.of(down.dividedBy(2), liveness.disconnectedAfter()));
-    return schedule.isGiven(Setting.MAX_STORE_DOWN_TIME)
-        ? limits.withLiveness(new LivenessLimits(silent, down))
-        : limits;
   }
 
   private RegistryLimits with(Consumer<Builder> change) {

@@ -1,6 +1,9 @@
 package io.quorate.placement.schedule;
 
+import io.quorate.placement.registry.LivenessLimits;
+import io.quorate.placement.registry.RegistryLimits;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -189,5 +192,18 @@ public final class ScheduleConfig {
   @Override
   public String toString() {
     return new EnumMap<>(texts).toString();
+  }
+
+  /** Returns the registry's limits with those that these settings give. */
+  public RegistryLimits applyTo(RegistryLimits base) {
+    RegistryLimits limits = isGiven(Setting.STALE_REPLICA_AGE)
+        ? base.withStaleReplicaAge(time(Setting.STALE_REPLICA_AGE))
+        : base;
+    Duration down = time(Setting.MAX_STORE_DOWN_TIME);
+    Duration silent =
+        Collections.min(List.of(down.dividedBy(2), base.liveness().disconnectedAfter()));
+    return isGiven(Setting.MAX_STORE_DOWN_TIME)
+        ? limits.withLiveness(new LivenessLimits(silent, down))
+        : limits;
   }
 }

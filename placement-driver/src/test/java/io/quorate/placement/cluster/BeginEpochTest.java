@@ -3,6 +3,7 @@ package io.quorate.placement.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.ClusterEpochs;
+import io.quorate.model.Protocol;
 import io.quorate.placement.history.GcBarrier;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.ChangeNamespaceRequest;
@@ -17,7 +18,7 @@ class BeginEpochTest {
 
   private final ClusterImage snapshot = after(
       ClusterImage.EMPTY,
-      new InitCluster(1, 14),
+      new InitCluster(1, Protocol.FEATURE_LEVEL_MIN),
       new ExtendRevisions(500),
       create("kept"),
       new SetGcBarrier(BARRIER),
@@ -52,8 +53,11 @@ class BeginEpochTest {
   }
 
   private static Optional<PlacementError.Code> refusal(ClusterImage known, ClusterImage current) {
-    Envelope caller =
-        Envelope.newBuilder().setClusterId(1).setEpoch(known.epoch().identity()).build();
+    Envelope caller = Envelope.newBuilder()
+        .setClusterId(1)
+        .setFeatureLevel(Protocol.FEATURE_LEVEL_MIN)
+        .setEpoch(known.epoch().identity())
+        .build();
     return Envelopes.refusal(caller, current).map(PlacementError::getCode);
   }
 

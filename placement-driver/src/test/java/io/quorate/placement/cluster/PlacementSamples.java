@@ -25,6 +25,7 @@ import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.PlacementPlan;
 import io.quorate.proto.ServerMember;
 import io.quorate.proto.ServerTable;
+import io.quorate.proto.SettingsRecord;
 import io.quorate.testing.GoldenSample;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,11 @@ final class PlacementSamples {
           .setInvitation(7))
       .build();
 
+  private static final SettingsRecord SETTINGS = SettingsRecord.newBuilder()
+      .setVersion(2)
+      .putValues("max-replicas", "5")
+      .addCommanded("max-replicas")
+      .build();
   private static final KeyRange RANGE = KeyRange.of(utf8("a"), utf8("m"));
   private static final StoreDescriptor STORE = new StoreDescriptor(
       new StoreId(21),
@@ -138,6 +144,7 @@ final class PlacementSamples {
     add("open-namespace", new OpenNamespace(1, 2));
     add("update-servers", new UpdateServers(SERVERS));
     add("update-servers-with-plan", new UpdateServers(PLANNED));
+    add("update-settings", new UpdateSettings(SETTINGS));
     add("begin-epoch", new BeginEpoch(1, 2, 3, 4));
     add(
         "restore-cluster-with-epoch",
@@ -174,6 +181,11 @@ final class PlacementSamples {
     samples.add(GoldenSample.of(
         "snapshot-with-plan",
         ClusterImage.EMPTY.withServers(PLANNED),
+        PlacementCodec::encodeImage,
+        PlacementCodec::decodeImage));
+    samples.add(GoldenSample.of(
+        "snapshot-with-settings",
+        ClusterImage.EMPTY.withSettings(SETTINGS),
         PlacementCodec::encodeImage,
         PlacementCodec::decodeImage));
     ClusterImage begun = ClusterImage.EMPTY.with(new BeginEpoch(1, 2, 3, 4)).image();

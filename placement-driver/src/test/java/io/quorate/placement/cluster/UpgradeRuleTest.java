@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,16 +28,16 @@ class UpgradeRuleTest {
 
   @Test
   void theLevelRisesAtOnceWhenNoProcessIsUnknown() {
-    assertThat(rule(NEW_MEMBERS, Map.of(), ONE, TWO).mayRaise(Duration.ZERO)).isTrue();
-    assertThat(rule(NEW_MEMBERS, Map.of(ONE, 15L), TWO).mayRaise(Duration.ZERO)).isTrue();
+    assertThat(rule(NEW_MEMBERS, Map.of(), ONE, TWO).mayRaise(0)).isTrue();
+    assertThat(rule(NEW_MEMBERS, Map.of(ONE, 15L), TWO).mayRaise(0)).isTrue();
   }
 
   @Test
   void aSilentProcessDelaysItOnly() {
     for (UpgradeRule rule :
         List.of(rule(NEW_MEMBERS, Map.of(), ONE), rule(Map.of(1L, 16L), Map.of(), ONE, TWO))) {
-      assertThat(rule.mayRaise(UpgradeRule.SILENCE.minusMillis(1))).isFalse();
-      assertThat(rule.mayRaise(UpgradeRule.SILENCE)).isTrue();
+      assertThat(rule.mayRaise(UpgradeRule.SILENCE_NANOS - 1)).isFalse();
+      assertThat(rule.mayRaise(UpgradeRule.SILENCE_NANOS)).isTrue();
     }
   }
 
@@ -50,7 +49,7 @@ class UpgradeRuleTest {
         .forEach((process, rule) -> {
           assertThat(rule.refusal().orElseThrow())
               .startsWith(process + " runs release 0.8 or older");
-          assertThat(rule.mayRaise(Duration.ofDays(1))).isFalse();
+          assertThat(rule.mayRaise(Long.MAX_VALUE)).isFalse();
         });
   }
 }

@@ -30,7 +30,7 @@ class PlacementConfigTest {
             Path.of("d"),
             1,
             List.of(),
-            1,
+            15,
             Duration.ofSeconds(1),
             Duration.ofMillis(100),
             new OracleLimits(200_000, 100_000, 100_000),

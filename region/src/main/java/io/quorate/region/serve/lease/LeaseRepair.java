@@ -1,7 +1,5 @@
 package io.quorate.region.serve.lease;
 
-import static org.awaitility.Awaitility.await;
-
 import io.quorate.api.Internal;
 import io.quorate.model.Borders;
 import io.quorate.model.Bytes;
