@@ -2,11 +2,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.engine.StoreEngineConfig;
-import io.quorate.region.history.CleaningLimits;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -15,18 +15,14 @@ import java.util.function.BiFunction;
 
 /**
  * Opens the directories of GoldenKeys, and kills store 1 when it has converted no region, store 2 after one, and store
- * 3 after all. Run by build/golden-conversion. Needs release 0.9.
+ * 3 after all. Run by build/golden-conversion. Needs release 0.9 or later.
  */
 final class GoldenConversion {
   private static final int[] CONVERTED = {0, 1, 3};
 
   public static void main(String[] args) throws Exception {
     EmbeddedCluster.Builder builder = EmbeddedCluster.builder().stores(3).dataDir(Path.of(args[0]));
-    // One round of work in a second leaves time to kill a store between two regions.
-    CleaningLimits rounds = new CleaningLimits(100_000, 4_096, 200, Duration.ofSeconds(1), 50_000);
-    StoreEngineConfig usual = StoreEngineConfig.defaults();
-    StoreEngineConfig slow = new StoreEngineConfig(usual.region(), usual.regionThreads(), usual.readerThreads(), usual.maxQueuedReads(),
-        usual.store(), usual.tick(), usual.moves(), rounds, usual.merges(), usual.leases(), usual.watch(), usual.resolveEvery());
+    StoreEngineConfig slow = slowLimits();
     BiFunction<StoreConfig, MeterRegistry, StoreNode> starter = (config, metrics) -> StoreNode.start(config, metrics, slow);
     Method setter = EmbeddedCluster.Builder.class.getDeclaredMethod("storeStarter", BiFunction.class);
     setter.setAccessible(true);
@@ -47,6 +43,19 @@ final class GoldenConversion {
       Thread.sleep(2);
     }
     Runtime.getRuntime().halt(0);
+  }
+
+  /** One round of garbage collection in a second leaves time to kill a store between two regions. The name of those limits differs by release. */
+  private static StoreEngineConfig slowLimits() throws ReflectiveOperationException {
+    RecordComponent[] components = StoreEngineConfig.class.getRecordComponents();
+    Object[] values = new Object[components.length];
+    for (int i = 0; i < values.length; i++) {
+      Class<?> type = components[i].getType();
+      values[i] = type.getPackageName().endsWith(".history")
+          ? type.getConstructors()[0].newInstance(100_000, 4_096, 200, Duration.ofSeconds(1), 50_000L)
+          : components[i].getAccessor().invoke(StoreEngineConfig.defaults());
+    }
+    return (StoreEngineConfig) StoreEngineConfig.class.getConstructors()[0].newInstance(values);
   }
 
   private static int converted(StoreEngine engine) throws Exception {

@@ -14,7 +14,7 @@ final class NotationOptions {
   private static final List<String> NAMES = List.of("--hex", "--tuple");
 
   private static final Pattern WITHOUT_KEYS = Pattern.compile(
-      "quorate ((pd|store|namespace|operator|scheduler|safepoint|user|auth) .*|status|compact|backup|archive|migrate"
+      "quorate ((pd|store|namespace|operator|scheduler|safepoint|settings|user|auth) .*|status|compact|backup|archive|migrate"
           + "|server can-stop|recover pd|region (merge|move-peer|transfer-leader|why)|lease (grant|keep-alive|list|revoke)|role (add|delete|list))");
 
   private NotationOptions() {}

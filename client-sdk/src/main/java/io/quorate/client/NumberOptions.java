@@ -21,7 +21,7 @@ public final class NumberOptions {
     this.ttlMillis = ttlMillis;
   }
 
-  /** Returns options with which a key that exists keeps its deadline. Needs feature level 8. */
+  /** Returns options with which a key that exists keeps its deadline. */
   public NumberOptions keepingDeadline() {
     return new NumberOptions(true, ttlMillis);
   }

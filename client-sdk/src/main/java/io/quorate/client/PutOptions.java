@@ -64,7 +64,7 @@ public record PutOptions(
 
   /**
    * Returns options with which a key that exists keeps its lease, its deadline, or that it has
-   * neither. Needs feature level 8.
+   * neither.
    */
   public PutOptions keepingDeadline() {
     return new PutOptions(

@@ -339,9 +339,9 @@ public final class QuorateClient implements KvClient, AutoCloseable {
    * Copies changes of another cluster with their original revisions and versions. Of each key, the
    * version with the greatest mod revision remains the newest, so changes and pages of current keys
    * may arrive in any order; the changes of one key must be in their order. Creates no watch
-   * events. Safe to retry. Needs feature level 3. All revisions must be below every revision that
-   * PD will assign, and the GC safe point must be below them. Once a migration has begun, only its
-   * own client may call this.
+   * events. Safe to retry. All revisions must be below every revision that PD will assign, and the
+   * GC safe point must be below them. Once a migration has begun, only its own client may call
+   * this.
    */
   public CompletableFuture<Void> copyChanges(List<CopiedChange> changes) {
     return callbacks.publish(new Restoring(regions).copy(changes).thenAccept(done -> {}));

@@ -10,7 +10,7 @@ import java.util.Locale;
  */
 @Internal
 public enum WriteDelay {
-  /** PD must confirm the feature level, or a revision that the request names. */
+  /** PD must confirm a revision that the request names. */
   PLACEMENT_DRIVER,
   /** The size of what the write changes is being measured. */
   SIZE_CHECK,

@@ -48,8 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A store and, on some servers, a PD member on the same two ports. The two share no thread,
@@ -57,7 +55,6 @@ import org.slf4j.LoggerFactory;
  * owner's thread; the other methods are thread-safe.
  */
 public final class ServerNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
 
   /** Of the servers that the directory has last known, so many are asked for the PD group. */
   private static final int KNOWN_CONTACTS_MAX = 8;

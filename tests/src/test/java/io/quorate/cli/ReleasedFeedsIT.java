@@ -77,6 +77,10 @@ class ReleasedFeedsIT {
       assertThat(events(lines(feed)))
           .containsExactly("copy app/copied", "put app/changed", "put app/missed", "put app/new");
 
+      // The killed mirror's lock would end with its lease, half a minute from now.
+      for (long lease : target.client().leases().list().join()) {
+        target.client().leases().revoke(lease).join();
+      }
       long copied = revisionOfCopy(target);
       run(
           source,

@@ -92,7 +92,7 @@ final class GrowthRecorder {
     return size(servers.dataDirectory(server).toFile());
   }
 
-  /** Unlike {@link Files#keyCursor}, this accepts that files are deleted meanwhile. */
+  /** Unlike {@link Files#walk}, this accepts that files are deleted meanwhile. */
   private static long size(File file) {
     File[] children = file.listFiles();
     return children == null

@@ -13,8 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Allows a number of calls per window of time for each subject, such as a user or an address, over
  * all processes. A window starts with the subject's first call and is never shorter than
- * configured. A call costs one write, and a denied one also a read. Needs feature level 8.
- * Thread-safe.
+ * configured. A call costs one write, and a denied one also a read. Thread-safe.
  *
  * <p>The count of a subject is the key {@code name/subject}, whose time to live is the window. A
  * count without one receives it with its first denied call. The key has {@code %2F} for a slash of

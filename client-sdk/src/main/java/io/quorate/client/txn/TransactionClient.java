@@ -355,7 +355,7 @@ public final class TransactionClient {
   }
 
   /**
-   * Deletes a range of any size at one revision. Needs feature level {@link Protocol#WHOLE_RANGES}.
+   * Deletes a range of any size at one revision.
    *
    * @param range neither it nor its start may be empty
    */

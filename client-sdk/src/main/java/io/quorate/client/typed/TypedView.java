@@ -31,8 +31,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The keys with one prefix, as objects. Its methods block and fail like those of
@@ -40,7 +38,6 @@ import org.slf4j.LoggerFactory;
  * {@link IllegalArgumentException}. Holds no resources. Thread-safe.
  */
 public final class TypedView<K, V> {
-  private static final Logger LOG = LoggerFactory.getLogger(TypedView.class);
 
   private final KvClient client;
   private final BlockingClient blocking;
@@ -178,8 +175,7 @@ public final class TypedView<K, V> {
 
   /**
    * Replaces a value if it is the expected one, and returns whether it did. It is if {@code equals}
-   * says so, or if the codec gives both the same bytes. The key keeps its lease or deadline. Needs
-   * feature level 8.
+   * says so, or if the codec gives both the same bytes. The key keeps its lease or deadline.
    */
   public boolean compareAndSet(K key, V expected, V value) {
     return operations

@@ -44,7 +44,7 @@ public record UpgradeRule(
         .map(UpgradeRule::refusal);
   }
 
-  /** @param ledNanos time for which this PD has been the leader */
+  /** Returns whether the level may rise after this PD has led for so long. */
   public boolean mayRaise(long ledNanos) {
     boolean allKnown = memberLevels.keySet().containsAll(members)
         && stores().allMatch(id -> storeLevels.containsKey(id) || waiting.contains(id));

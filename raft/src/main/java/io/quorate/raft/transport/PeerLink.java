@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 @Internal
 public final class PeerLink {
-  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
   /** Number of mailboxes that handle the responses of different groups in parallel. */
   private static final int LANES = 4;

@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.mvcc.Version;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.function.ObjLongConsumer;
 /**
  * Takes restored versions back, as if they had never been written. A tombstone would keep another
  * restore from writing the key at an earlier revision. Creates no watch events. A retry changes
- * nothing. Needs feature level {@link Protocol#CLOSED_COPIES}.
+ * nothing.
  *
  * @param entries in ascending key order
  */

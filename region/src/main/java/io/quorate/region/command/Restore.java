@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
@@ -24,7 +23,7 @@ import java.util.function.ObjLongConsumer;
  * @param kvs versions; without {@code newestWins} live ones, and each key at most once
  * @param newestWins whether a key may have other versions: each version is written if it is newer
  *     than the key's newest one, and ignored otherwise. Without it, each key must be new or exist
- *     with exactly this version. Needs feature level {@link Protocol#COPY_CHANGES}
+ *     with exactly this version.
  */
 /*
  * The outcome does not depend on how much garbage collection has removed on a replica. Tombstones from the GC safe

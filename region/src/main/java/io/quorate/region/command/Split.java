@@ -18,8 +18,7 @@ import java.util.Set;
  *
  * @param expected epoch for which the split was planned
  * @param newRegions new regions in key order
- * @param startsNamespaces whether the keys are the prefixes of new namespaces; needs
- *     {@link io.quorate.model.Protocol#NAMESPACES}
+ * @param startsNamespaces whether the keys are the prefixes of new namespaces
  */
 public record Split(RegionEpoch expected, List<NewRegion> newRegions, boolean startsNamespaces)
     implements RegionEntry {

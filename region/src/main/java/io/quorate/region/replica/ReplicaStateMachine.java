@@ -36,7 +36,7 @@ import org.rocksdb.WriteBatch;
  */
 final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, ChunkedSnapshots {
   /**
-   * Callbacks, called on the apply thread; {@link #corruptReplicas} also on reader threads. Must be
+   * Callbacks, called on the apply thread; {@link #onCorruption} also on reader threads. Must be
    * short.
    */
   interface LifecycleListener {

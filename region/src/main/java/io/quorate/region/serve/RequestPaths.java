@@ -99,30 +99,12 @@ final class RequestPaths {
         new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::handle),
         services.readRounds());
     DeletionSteps deletions = new DeletionSteps(
-        context,
-        oracle,
-        writes,
-        commands,
-        slots,
-        reader::count,
-        space::tryCharge,
-        this.watches::isWatched);
+        context, writes, commands, slots, reader::count, space::tryCharge, this.watches::isWatched);
     ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
-    this.admission = new AdmissionController(
-        context,
-        services,
-        new AdmissionController.Paths(
-            writes,
-            reads,
-            reader,
-            resolver,
-            leases,
-            registrar,
-            txns.lockWaits(),
-            deletions,
-            waiting),
-        load,
-        raft.self().replica());
+    var paths = new AdmissionController.Paths(
+        writes, reads, reader, resolver, leases, registrar, txns.lockWaits(), deletions, waiting);
+    this.admission =
+        new AdmissionController(context, services, paths, load, raft.self().replica());
     this.activity = services.active().member(context.descriptor().id(), this::needsTicks);
   }
 

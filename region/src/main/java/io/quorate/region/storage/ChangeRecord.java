@@ -1,7 +1,6 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.ByteReader;
@@ -66,10 +65,9 @@ final class ChangeRecord {
   }
 
   /**
-   * Encodes a change with the version that it replaced. Needs feature level
-   * {@link Protocol#HEAD_INDEX}.
+   * Encodes a change with the version that it replaced.
    *
-   * @param valueBytes length of its value, which needs {@link Protocol#REGION_COUNTERS}
+   * @param valueBytes length of its value
    */
   static byte[] encode(Mutation mutation, Version replaced, OptionalInt valueBytes) {
     Version live = replaced.orAbsent();

@@ -2,7 +2,6 @@ package io.quorate.region.transaction;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,10 +69,7 @@ public record WriteLock(
       this(sub, delete, lease, value, 0, false);
     }
 
-    /**
-     * Returns whether builds below feature level {@link Protocol#KEY_OPERATIONS} can read this
-     * intent.
-     */
+    /** Returns whether builds below feature level 5 can read this intent. */
     boolean isBasic() {
       return ttlMillis == 0 && !blind;
     }

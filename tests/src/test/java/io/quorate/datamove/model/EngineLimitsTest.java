@@ -23,11 +23,11 @@ class EngineLimitsTest {
 
   /** These have the same value in every run. */
   private static final List<String> NOT_DRAWN = List.of("""
-      cleaning.floorsPerSecond cleaning.recordsPerSecond cleaning.tick
-      leases.callTimeout leases.checkpointEvery leases.expiriesPerSecond leases.grace leases.maxIds leases.maxNotes
+      gcLimits.floorsPerSecond gcLimits.recordsPerSecond gcLimits.tick
+      leases.callTimeout leases.checkpointEvery leases.expiriesPerSecond leases.grace leases.maxIds leases.maxCheckpointEntries
       leases.maxRegistering leases.minTtlSeconds leases.retryAfter
-      maxQueuedReads readerThreads regionThreads tick merges.askEvery merges.patience
-      moves.asksRemembered moves.handoverPause moves.installRetries moves.missingReplicaDelay moves.promoteLag
+      maxQueuedReads readerThreads regionThreads tick merges.queryEvery merges.timeout
+      moves.requestsRemembered moves.handoverPause moves.installRetries moves.missingReplicaDelay moves.promoteLag
       moves.replicaDownAfter
       region.defaultTimeout region.fenceAfter region.groupCommitDelay region.maxQueuedWriteBytes
       region.maxQueuedWrites region.maxRevisionRetries region.maxWaitingReads region.oracleTimeout

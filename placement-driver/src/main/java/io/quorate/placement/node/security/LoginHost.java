@@ -105,7 +105,7 @@ final class LoginHost {
     if (user == null || user.noPassword() || user.passwordHash().isEmpty()) {
       return refused(AuthError.AUTH_FAILED.text());
     }
-    Optional<String> refusal = refusal(login, namespace, user);
+    Optional<String> refusal = refusal(namespace, user);
     if (refusal.isPresent()) {
       return refused(refusal.get());
     }
@@ -130,7 +130,7 @@ final class LoginHost {
                 (failure == null ? AuthError.AUTH_FAILED : AuthError.TOO_MANY_REQUESTS).text()));
   }
 
-  private static Optional<String> refusal(Login login, NamespaceInfo namespace, User user) {
+  private static Optional<String> refusal(NamespaceInfo namespace, User user) {
     if (namespace.getId() == NamespaceKeys.DEFAULT) {
       return Optional.empty();
     }

@@ -7,8 +7,8 @@ import io.quorate.region.command.LogCommands;
 /**
  * A log entry with commands.
  *
- * @param hints encoded {@code HeadHints}, which change no outcome; empty below feature level
- *     {@link io.quorate.model.Protocol#VERSIONS_IN_PLACE}
+ * @param hints encoded {@code HeadHints}, which change no outcome; empty in entries from below
+ *     feature level 10
  * @hidden
  */
 @Internal

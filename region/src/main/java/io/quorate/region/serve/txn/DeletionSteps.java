@@ -12,7 +12,6 @@ import io.quorate.region.command.txn.LastAgentCommit;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
-import io.quorate.region.oracle.Oracle;
 import io.quorate.region.serve.call.BackgroundSlots;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
@@ -60,7 +59,7 @@ public final class DeletionSteps {
   private record Waiting(Call call, List<Bytes> keys, Runnable then) {}
 
   private final RegionContext context;
-  private final Oracle oracle;
+
   private final WriteQueue writes;
   private final InternalCommands commands;
   private final BackgroundSlots slots;
@@ -77,7 +76,6 @@ public final class DeletionSteps {
    */
   public DeletionSteps(
       RegionContext context,
-      Oracle oracle,
       WriteQueue writes,
       InternalCommands commands,
       BackgroundSlots slots,
@@ -87,7 +85,7 @@ public final class DeletionSteps {
     this.watched = watched;
     this.chargeSpace = chargeSpace;
     this.context = context;
-    this.oracle = oracle;
+
     this.writes = writes;
     this.commands = commands;
     this.slots = slots;
