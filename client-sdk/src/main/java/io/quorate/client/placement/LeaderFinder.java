@@ -458,7 +458,8 @@ final class LeaderFinder {
   private Round requireSupported(Round round) {
     MembersResponse response = round.best();
     isSupported |= response.getFeatureLevel() >= Protocol.FEATURE_LEVEL_MIN;
-    if (isSupported || response.getMemberId() == 0) {
+    // A process that only names the members has no term.
+    if (isSupported || response.getTerm() == 0) {
       return round;
     } else if (response.getEnvelope().getFeatureLevel() < Protocol.FEATURE_LEVEL_MIN) {
       throw new PlacementException(

@@ -79,6 +79,23 @@ class PlacementClientIT {
   }
 
   @Test
+  void aClusterBelowTheLowestLevelIsNotUsed() {
+    first.levels(14, 14);
+    second.levels(14, 14);
+    assertThatThrownBy(() -> client.lookup(KeyRange.ALL, 0).join())
+        .hasMessageContaining("the cluster runs release 0.8 or older");
+
+    first.levels(14, 15);
+    second.levels(14, 15);
+    assertThatThrownBy(() -> client.members().join())
+        .hasMessageContaining("the cluster has feature level 14");
+
+    first.levels(15, 15);
+    second.levels(15, 15);
+    assertThat(client.lookup(KeyRange.ALL, 0).join().regions()).hasSize(2);
+  }
+
+  @Test
   void followsALeaderThatIsInNoConfiguration() {
     lead(second, 6);
     assertThat(client.allocateIds(5).join()).isEqualTo(5);

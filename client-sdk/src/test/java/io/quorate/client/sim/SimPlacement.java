@@ -37,6 +37,8 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   private final SimCluster cluster;
   private Server server;
   private final int port;
+  private volatile int clusterLevel = Protocol.FEATURE_LEVEL_MAX;
+  private volatile int supportedLevel = Protocol.FEATURE_LEVEL_MAX;
   private volatile int announced;
   private final AtomicInteger lookups = new AtomicInteger();
   private final AtomicInteger oracleMessages = new AtomicInteger();
@@ -142,13 +144,23 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
             .build();
   }
 
+  /** Sets the feature level of the cluster, and the highest one that this PD supports. */
+  public void levels(int ofCluster, int supported) {
+    clusterLevel = ofCluster;
+    supportedLevel = supported;
+  }
+
   @Override
   public void members(MembersRequest request, StreamObserver<MembersResponse> observer) {
     if (ignoredMemberRequests.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
       return;
     }
-    MembersResponse.Builder response =
-        MembersResponse.newBuilder().setEnvelope(envelope()).setTerm(term).setBootstrapped(true);
+    MembersResponse.Builder response = MembersResponse.newBuilder()
+        .setEnvelope(envelope())
+        .setTerm(term)
+        .setBootstrapped(true)
+        .setFeatureLevel(clusterLevel);
+    response.getEnvelopeBuilder().setFeatureLevel(supportedLevel);
     if (responsesBeforeFounding.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
       response.getEnvelopeBuilder().clearClusterId();
     }

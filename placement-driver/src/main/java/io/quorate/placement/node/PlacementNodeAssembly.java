@@ -252,7 +252,7 @@ final class PlacementNodeAssembly {
       return;
     }
     others.states(own.member(), addresses.of(own.knownVoters())).forEach((id, other) -> {
-      if (other.getMemberId() == id
+      if (other.getTerm() != 0
           && other.getEnvelope().getFeatureLevel() < Protocol.FEATURE_LEVEL_MIN) {
         throw new PlacementStartException(UpgradeRule.refusal("PD " + id));
       }

@@ -13,6 +13,7 @@ import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.MembersRequest;
+import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.HashMap;
@@ -251,7 +252,7 @@ public final class FeatureLevelHost {
   private CompletableFuture<Void> request(long member, String address) {
     return client
         .members(address, MembersRequest.getDefaultInstance())
-        .thenAccept(response -> onReport(member, response.getEnvelope()))
+        .thenAccept(response -> onReport(member, response))
         .exceptionally(failure -> {
           LOG.debug("a placement driver did not report its feature level: pd={}", member, failure);
           onSilence(member);
@@ -264,10 +265,11 @@ public final class FeatureLevelHost {
     members.remove(member);
   }
 
-  private synchronized void onReport(long member, Envelope envelope) {
-    // A server whose PD does not run yet responds too, without a cluster.
-    if (envelope.getClusterId() != 0 || envelope.getFeatureLevel() != 0) {
-      members.put(member, new Report(envelope.getFeatureLevel(), nanoTime.getAsLong()));
+  private synchronized void onReport(long member, MembersResponse response) {
+    // A server whose PD does not run yet responds too, without a term.
+    if (response.getTerm() != 0) {
+      members.put(
+          member, new Report(response.getEnvelope().getFeatureLevel(), nanoTime.getAsLong()));
     }
   }
 }
