@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Functions for all scripts in bench. $QUORATE names another launcher than that of this checkout.
 
 bench=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -106,6 +107,7 @@ start_ycsb() {
   mkfifo "$1.requests" "$1.results"
   "$quorate" bench ycsb run "${@:2}" --raw --operations 0 -p status.interval=1000000 -p workload=io.quorate.bench.ycsb.WindowedWorkload \
     -p "windows.requests=$1.requests" -p "windows.results=$1.results" >"$1.log" 2>&1 &
+  # shellcheck disable=SC2034 # the scripts that source this file read it
   ycsb_pids[$1]=$!
   exec {descriptor}<>"$1.requests"
   ycsb_requests[$1]=$descriptor

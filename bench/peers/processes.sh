@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Functions for scripts that run a cluster in one directory. Each process has a pid file. Processes are never searched by name.
 
 # start_process DIR NAME COMMAND...: runs the command in the background. Writes its output to NAME.log and its process id to NAME.pid.

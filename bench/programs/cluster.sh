@@ -1,7 +1,9 @@
+# shellcheck shell=bash
 # Functions for scripts that run an unchanged third-party program with a Quorate cluster.
 # With NAMESPACE=NAME the program uses the port of a new namespace. With CLUSTER=DIR it uses that running cluster.
 
 home=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
+# shellcheck source=bench/common.sh
 source "$home/../common.sh"
 base_port=${QUORATE_BASE_PORT:-26379}
 work=
@@ -36,6 +38,7 @@ enter_namespace() {
   "$quorate" namespace create "$NAMESPACE" --port "${endpoints#*:}" >&2
   export QUORATE_NAMESPACE=$NAMESPACE
   "$quorate" range '' --prefix >&2 # waits for its region
+  # shellcheck disable=SC2086 # the value is a list of words
   [ -z "$1" ] || "$quorate" region split --wait ${1//,/ } >&2
 }
 

@@ -1,4 +1,6 @@
+# shellcheck shell=bash
 # Functions that run Kubernetes' API server, controller manager and scheduler on loopback. Source cluster.sh first.
+# shellcheck disable=SC2154 # the script that sources this file sets these variables
 
 for program in kube-apiserver kube-controller-manager kube-scheduler; do needs $program "conda-forge's kubernetes-server"; done
 needs python3 python3
@@ -22,7 +24,8 @@ api_is_ready() { curl -sf -o /dev/null --cacert "$KUBE_CA" -H "Authorization: Be
 
 # start_api_server [OPTION…]: stores its objects at $endpoints.
 start_api_server() {
-  export KUBE_TOKEN=$(openssl rand -hex 16) KUBE_CA=$work/kube/apiserver.crt KUBECONFIG=$work/kubeconfig
+  KUBE_TOKEN=$(openssl rand -hex 16)
+  export KUBE_TOKEN KUBE_CA=$work/kube/apiserver.crt KUBECONFIG=$work/kubeconfig
   echo "$KUBE_TOKEN,admin,admin,system:masters" >"$work/tokens.csv"
   openssl genrsa -out "$work/accounts.key" 2048 2>/dev/null
   cat >"$KUBECONFIG" <<YML

@@ -1,7 +1,9 @@
+# shellcheck shell=bash
 # The gateway and the tenant of bench/upgrade. Needs $work, $cluster, $base_port, $quorate and $old_quorate.
+# shellcheck disable=SC2154 # the script that sources this file sets these variables
 
 gateway=127.0.0.1:$((base_port + 40))
-gateway_pid= client_pid=
+gateway_pid='' client_pid=
 # The user of the gateway's client.
 tenant=
 
@@ -24,6 +26,7 @@ add_tenant() { # build
   "$1" namespace create tenant > /dev/null 2>&1 || die "the namespace was not created"
   for words in 'user add root:secret' 'user grant-role root root' 'user add web:secret' 'role add web' \
     'role grant-permission web readwrite count' 'user grant-role web web' 'auth enable'; do
+    # shellcheck disable=SC2086 # the value is a list of words
     "$1" $words --namespace tenant > /dev/null
   done
   tenant=tenant/web
@@ -31,7 +34,7 @@ add_tenant() { # build
 
 post() { curl -s --max-time 20 ${token:+-H "Authorization: $token"} -d "$2" "http://$gateway/v3/$1"; }
 login() { post auth/authenticate "{\"name\": \"$tenant\", \"password\": \"secret\"}"; }
-new_token() { [ -z "$tenant" ] || token= login | sed -n 's/.*"token":"\([^"]*\)".*/\1/p'; }
+new_token() { [ -z "$tenant" ] || token='' login | sed -n 's/.*"token":"\([^"]*\)".*/\1/p'; }
 
 # Puts rising numbers into the key "count" until the stop file exists. Like etcd's clients, it logs in again if its token is invalid.
 count_up() {
