@@ -85,50 +85,6 @@ public record ClientConfig(
     }
   }
 
-  /** Without traces. */
-  public ClientConfig(
-      List<Endpoint> placement,
-      long clusterId,
-      Optional<Credentials> credentials,
-      Duration requestTimeout,
-      Duration attemptTimeout,
-      int maxRequestBytes,
-      StoreLimits limits,
-      int scanParallelism,
-      int pageKeys,
-      RetryPolicy retry,
-      TransportConfig transport,
-      int callbackThreads,
-      Optional<Executor> callbackExecutor,
-      Optional<MeterRegistry> metrics,
-      WatchLimits watch,
-      boolean retriesWrites,
-      TransactionLimits transactions,
-      long nearStore,
-      Predicate<CommitStep> commitSteps) {
-    this(
-        placement,
-        clusterId,
-        credentials,
-        requestTimeout,
-        attemptTimeout,
-        maxRequestBytes,
-        limits,
-        scanParallelism,
-        pageKeys,
-        retry,
-        transport,
-        callbackThreads,
-        callbackExecutor,
-        metrics,
-        watch,
-        retriesWrites,
-        transactions,
-        nearStore,
-        commitSteps,
-        RequestTracer.NONE);
-  }
-
   /** Returns a builder with the defaults: 10 s per request, 1.5 s per attempt, no metrics. */
   public static Builder builder(List<Endpoint> placement) {
     return new Builder(placement);

@@ -33,11 +33,6 @@ public final class FaultHost implements AutoCloseable {
       new ChannelFactory(TransportConfig.defaults(), "faults-io");
   private final PlacementClient placement;
 
-  /** Same as the other constructor, with 10 s for a leader. */
-  public FaultHost(Processes processes, long seed) {
-    this(processes, seed, LEADER_MAX);
-  }
-
   /**
    * Connects to the cluster. Injects no fault yet.
    *

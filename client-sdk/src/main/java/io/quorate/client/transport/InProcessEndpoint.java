@@ -20,9 +20,4 @@ public record InProcessEndpoint(
     Endpoint endpoint,
     Supplier<ManagedChannelBuilder<?>> channels,
     Optional<TransportConfig> clientPorts,
-    LocalReplicas replicas) {
-  /** Creates the client port of a process that is no server. */
-  public InProcessEndpoint(Endpoint endpoint, Supplier<ManagedChannelBuilder<?>> channels) {
-    this(endpoint, channels, Optional.empty(), LocalReplicas.NONE);
-  }
-}
+    LocalReplicas replicas) {}

@@ -44,17 +44,6 @@ public record TransportConfig(
     }
   }
 
-  /** Uses the default {@code keepAliveTimeout}. */
-  public TransportConfig(
-      int ioThreads,
-      int maxMessageBytes,
-      Duration keepAlive,
-      Optional<TlsConfig> tls,
-      Optional<IoThreads> shared,
-      Optional<InProcessEndpoint> own) {
-    this(ioThreads, maxMessageBytes, keepAlive, KeepAlive.defaults().timeout(), tls, shared, own);
-  }
-
   /**
    * Returns the defaults: no TLS, one event loop per four processors, up to four, and silent
    * connections closed after 6 s.

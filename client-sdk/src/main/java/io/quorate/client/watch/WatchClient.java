@@ -77,10 +77,6 @@ public final class WatchClient implements AutoCloseable {
 
   private boolean closed;
 
-  public WatchClient(Dependencies context) {
-    this(context, LeaderSearch.NONE, new AtomicLong());
-  }
-
   public WatchClient(Dependencies context, LeaderSearch leaders) {
     this(context, leaders, new AtomicLong());
   }

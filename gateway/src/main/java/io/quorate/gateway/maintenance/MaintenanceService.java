@@ -73,14 +73,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final Supplier<CompletableFuture<Void>> defragment;
   private final Semaphore scans = new Semaphore(SCANS_MAX);
 
-  public MaintenanceService(
-      QuorateClient client,
-      ResponseHeaders headers,
-      RequestMemory memory,
-      LastKnownCluster lastKnown) {
-    this(client, headers, memory, lastKnown, CompletableFuture::allOf);
-  }
-
   /** @param defragment frees the space of removed versions in this process's store */
   public MaintenanceService(
       QuorateClient client,

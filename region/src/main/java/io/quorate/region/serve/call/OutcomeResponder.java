@@ -23,11 +23,6 @@ public final class OutcomeResponder {
   private final LongAdder readKeys = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
 
-  /** @param lockAges returns the milliseconds since this leader first saw locks of a transaction */
-  public OutcomeResponder(RegionErrorFactory errors, ToLongFunction<TxnId> lockAges) {
-    this(errors, lockAges, (call, outcome) -> {});
-  }
-
   /** @param observer receives each outcome before its response, on any thread; must not block */
   public OutcomeResponder(
       RegionErrorFactory errors,

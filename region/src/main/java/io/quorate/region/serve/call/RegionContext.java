@@ -25,20 +25,6 @@ public final class RegionContext {
   private long term;
   private volatile @Nullable String failure;
 
-  /**
-   * @param clock monotonic time in nanoseconds
-   * @param mailbox runs a task after all tasks posted before
-   * @param onFailure called once, with the reason, when the replica stops permanently
-   */
-  public RegionContext(
-      RegionStore store,
-      RegionErrorFactory errors,
-      LongSupplier clock,
-      Consumer<Runnable> mailbox,
-      BiConsumer<String, @Nullable Throwable> onFailure) {
-    this(store, errors, clock, mailbox, mailbox, onFailure);
-  }
-
   /** @param nonBlockingMailbox the same mailbox, for tasks that never block */
   public RegionContext(
       RegionStore store,
