@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * A lock that is granted in the order of arrival. Not reentrant. Thread-safe.
  *
  * <p>As with every lock by lease, the holder can lose the lock without noticing: check
- * {@link Held#lost}. Protect writes that must not overlap with {@link Held#guard}.
+ * {@link Held#lost}. Protect writes that must not overlap with {@link Held#fencingCondition}.
  *
  * <p>The keys are stored under {@code name/}; other keys there do not block the lock. If a split
  * divides them, the lock still works, but a transaction guarded by it then spans two regions.
