@@ -10,7 +10,6 @@ import io.quorate.proto.RegionError;
  */
 @Internal
 public final class WatchErrors {
-
   public static final String NO_MEMORY = "the memory for watches is in use";
 
   private static final int RETRY_MILLIS = 1000;

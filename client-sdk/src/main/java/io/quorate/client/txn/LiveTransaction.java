@@ -393,7 +393,6 @@ final class LiveTransaction implements Transaction {
    * to keep.
    */
   CompletableFuture<Work> finish() {
-
     List<Bytes> needed = new ArrayList<>();
     CompletableFuture<Void> required;
     synchronized (this) {

@@ -40,7 +40,6 @@ final class BackupBarrier implements AutoCloseable {
    */
   static BackupBarrier ofRestore(QuorateClient client) {
     // Not the newest revision: in a namespace, that may be above those of the backup.
-
     return new BackupBarrier(
         BarrierKeeper.hold(
             client.placement().history(),

@@ -53,7 +53,6 @@ public final class AdmissionInterceptor implements ServerInterceptor {
   private final LongSupplier rate;
   private final Semaphore waitingBytes;
   private final Semaphore forwardedBytes = new Semaphore(FORWARDED_BYTES_MAX);
-
   private final FairGate gate;
   private final Tenants tenants;
   private final Executor starts;
@@ -65,7 +64,6 @@ public final class AdmissionInterceptor implements ServerInterceptor {
    */
   public AdmissionInterceptor(
       LongSupplier rate, long waitingBytesMax, FairGate gate, Tenants tenants, Executor starts) {
-
     this.rate = rate;
     this.waitingBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, waitingBytesMax));
     this.gate = gate;

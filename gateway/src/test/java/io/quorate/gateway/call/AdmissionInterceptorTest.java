@@ -130,7 +130,6 @@ class AdmissionInterceptorTest {
 
   @Test
   void putsNameTheirFlowAndWaitHereOnlyBeyondTheLimit() {
-
     int bytes = AdmissionInterceptor.FORWARDED_BYTES_MAX / 5;
     for (int round = 0; round < 2; round++) {
       flows.clear();

@@ -97,7 +97,6 @@ public record RestoreCluster(
 
   /** Returns the record with the namespaces up to this id. */
   public RestoreCluster withNamespaces(int last) {
-
     return new RestoreCluster(clusterId, featureLevel, lastStoreId, lastId, marks, stores, last);
   }
 

@@ -187,7 +187,6 @@ public final class RegistryHost {
           heartbeat.getBornList().stream().map(Wire::region).toList();
       HeartbeatTracker.Verdict verdict = heartbeatTracker.onRegionReport(region, children, now);
       if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
-
         heartbeatTracker.ended(heartbeat.getEndedRegionsList());
         record(region);
         accepted.others().forEach(this::record);

@@ -197,7 +197,6 @@ public final class DataDirectory implements AutoCloseable {
    */
   public synchronized void writeIdentity(byte[] content) {
     try {
-
       DurableFile.replace(
           identityFile, new LevelledIdentity(new String(content, ISO_8859_1), level()).encode());
     } catch (IOException e) {

@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 @Internal
 public final class PeerLink {
-
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
   /** Number of mailboxes that handle the responses of different groups in parallel. */
   private static final int LANES = 4;

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class ChecksumProposer {
   private final ReplicatedLog<EntryResult> raft;
   private final ConsistencyChecker checker;
-
   private @Nullable Comparison comparing;
 
   /** A comparison of all replicas, proposed by the leader in this term. */
@@ -45,7 +44,6 @@ public final class ChecksumProposer {
   }
 
   private CompletableFuture<RegionChecksum.Sum> compare(long revision, long term) {
-
     return raft.propose(ControlCodec.encode(new ComputeChecksum(revision, /* full= */ true)), term)
         .thenCompose(result -> checker.at(result.index()))
         .thenCompose(

@@ -68,7 +68,6 @@ final class AdmissionController {
   private final RegionHostConfig config;
   private final RequestLimits limits;
   private final Oracle oracle;
-
   private final SpaceGate space;
   private final DeletionAdmission deletionSpace;
   private final WriteSizeCheck sizes;
@@ -105,7 +104,6 @@ final class AdmissionController {
         ? config.requestLimits()
         : config.requestLimits().withPrefixMargin();
     this.oracle = services.oracle();
-
     this.space = services.space();
     this.deletionSpace = new DeletionAdmission(context, space.deletions());
     this.sizes = new WriteSizeCheck(context, services.scanThreads(), limits.bytes());

@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
 public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
 
   private final RegionStore store;
-
   private final SplitListener splitListener;
   private final MergeListener mergeListener;
   private final ConsistencyChecker consistencyChecker;
@@ -102,7 +101,6 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   public RegionStateMachine(RegionStore store, Parts parts) {
     this.store = store;
-
     this.splitListener = parts.splitListener();
     this.mergeListener = parts.mergeListener();
 

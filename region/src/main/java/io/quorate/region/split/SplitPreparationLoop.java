@@ -44,7 +44,6 @@ public final class SplitPreparationLoop implements AutoCloseable {
   private final StoreId self;
   private final Consumer<Duration> flush;
   private final BiConsumer<StoreId, byte[]> sender;
-
   private final TaskScheduler thread = new TaskScheduler("split-preparation");
   private final TaskScheduler.Task flushing;
 
@@ -60,7 +59,6 @@ public final class SplitPreparationLoop implements AutoCloseable {
     this.self = self;
     this.flush = flush;
     this.sender = sender;
-
     this.flushing = thread.task("flush before a split", this::flushAndRespond);
   }
 

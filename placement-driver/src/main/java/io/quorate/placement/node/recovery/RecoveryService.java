@@ -41,7 +41,6 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
 
   private final PlacementGroup group;
   private final RecoveryHost recovery;
-
   private final Duration timeout;
   private final RebuildService rebuild;
 
@@ -56,7 +55,6 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
       Optional<Function<String, CompletableFuture<String>>> hash) {
     this.group = group;
     this.recovery = recovery;
-
     this.timeout = timeout;
     this.rebuild = new RebuildService(group, recovery, hash);
   }

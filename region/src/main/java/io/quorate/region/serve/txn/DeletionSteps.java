@@ -59,7 +59,6 @@ public final class DeletionSteps {
   private record Waiting(Call call, List<Bytes> keys, Runnable then) {}
 
   private final RegionContext context;
-
   private final WriteQueue writes;
   private final InternalCommands commands;
   private final BackgroundSlots slots;
@@ -85,7 +84,6 @@ public final class DeletionSteps {
     this.watched = watched;
     this.chargeSpace = chargeSpace;
     this.context = context;
-
     this.writes = writes;
     this.commands = commands;
     this.slots = slots;
@@ -166,7 +164,6 @@ public final class DeletionSteps {
    */
   public boolean delay(Call call, Runnable then) {
     if (!locks().hasRangeLocks() || context.term() == 0 || waiting.size() >= MAX_WAITING) {
-
       return false;
     }
     Waiting write = new Waiting(call, singleKeys(call), then);

@@ -145,7 +145,6 @@ public final class IdleRegions implements IdlePeriod.SharedRevision {
   private record Waiter(long revision, Runnable done) {}
 
   private final Oracle oracle;
-
   private final Function<RegionId, Optional<? extends WatchedRegion>> regions;
   private final BiConsumer<StoreId, byte[]> sender;
   private final TermChanges termChanges;
@@ -176,7 +175,6 @@ public final class IdleRegions implements IdlePeriod.SharedRevision {
       BiConsumer<StoreId, byte[]> sender,
       RandomGenerator random) {
     this.oracle = oracle;
-
     this.regions = regions;
     this.sender = sender;
     this.termChanges = new TermChanges(random.nextLong(1, Long.MAX_VALUE / 2));
