@@ -37,7 +37,22 @@
           </execution>
         </executions>
       </plugin>
-      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <excludes>
+              <!-- It aborted the uploads of other programs. The changelog has the upgrade step. -->
+              <exclude>io.quorate.datamove.storage.FileStorage#removeUnfinished()</exclude>
+              <exclude>io.quorate.datamove.storage.DirectoryStorage#removeUnfinished()</exclude>
+              <!-- The release's Javadoc hides these, which its class files do not show. -->
+              <exclude>io.quorate.datamove.Restore#check()</exclude>
+              <exclude>io.quorate.datamove.archive.ArchiveSource#at(io.quorate.datamove.storage.FileStorage,long,int)</exclude>
+              <exclude>io.quorate.datamove.archive.ArchiveSource#revisionAt(io.quorate.datamove.storage.FileStorage,java.time.Instant,int)</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -73,6 +73,7 @@ public class StoredApplyBenchmark {
     database =
         RaftDatabase.open(directory.path(), StoreFamilies.all(), RaftDatabaseConfig.defaults());
     store = SharedStore.on(database, new SharedStoreConfig(64 << 20));
+    store.useNewestFormats(database);
     try (WriteBatch batch = new WriteBatch()) {
       store.create(batch, REGION, 1, 1);
       database.write(batch);

@@ -260,6 +260,11 @@ public record PlacementConfig(
     return with(builder -> builder.scheduleConfig = schedules);
   }
 
+  /** Returns the number of replicas of each region that this configuration gives a new cluster. */
+  public int replicaCount() {
+    return scheduleConfig.count(Setting.MAX_REPLICAS);
+  }
+
   /**
    * Returns the settings of the cluster that this configuration sets. Each configuration has a
    * number of replicas and a retention, so their defaults set nothing.
