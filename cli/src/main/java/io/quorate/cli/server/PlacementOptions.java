@@ -74,8 +74,10 @@ final class PlacementOptions {
     OptionSpec option = command.findOption("--" + name);
     IDefaultValueProvider file = command.defaultValueProvider();
     try {
-      return !option.originalStringValues().isEmpty()
-          || (file != null && file.defaultValue(option) != null);
+      // The rehearsal parses a command without the options of the schedulers.
+      return option != null
+          && (!option.originalStringValues().isEmpty()
+              || (file != null && file.defaultValue(option) != null));
     } catch (Exception e) { // The interface declares it.
       throw new IllegalStateException(e);
     }

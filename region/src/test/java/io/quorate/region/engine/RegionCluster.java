@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -148,19 +150,38 @@ final class RegionCluster implements AutoCloseable {
             new SpaceGate(),
             RequestMemory.ofHeap()));
     try {
-      Server server = NettyServerBuilder.forAddress(
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.getOrDefault(id, 0)))
+      Server server = NettyServerBuilder.forAddress(new InetSocketAddress(
+              InetAddress.getLoopbackAddress(), ports.computeIfAbsent(id, _ -> freePort())))
           .directExecutor()
           .maxInboundMessageSize(config.maxMessageBytes())
           .addService(engine.raft().transportService())
           .build()
           .start();
-      ports.put(id, server.getPort());
       engine.start();
 
       stores.put(id, new Store(engine, server, raftMetrics));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns a port below those that the system assigns, which any socket could take while its store
+   * is down.
+   */
+  private static int freePort() {
+    return ThreadLocalRandom.current()
+        .ints(1_000, 26_000, 32_000)
+        .filter(RegionCluster::isFree)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (IOException _) {
+      return false;
     }
   }
 
