@@ -233,6 +233,8 @@ class ClosedClusterIT {
           root.placement().clusterId(),
           "protocol_version",
           (long) Protocol.VERSION,
+          "feature_level",
+          (long) Protocol.FEATURE_LEVEL_MAX,
           "request_id",
           1L,
           "timeout_ms",

@@ -90,7 +90,7 @@ public final class StoreCommand implements Runnable {
       StoreState state = begin(cluster, pd, id, ChangeStoreRequest.Change.DRAIN);
       ListStoresResponse begun = pd.stores().join();
       return warnIfEndless(begun, id.value()) && !wait.wanted()
-          ? new Changed(id.value(), state, /* done= */ false, begun)
+          ? new Changed(id.value(), state, /* done= */ false, /* waited= */ false, begun)
           : await(pd, id, state, wait, WaitLoop::drained);
     });
     print(output, changed, /* drains= */ true);
@@ -152,7 +152,8 @@ public final class StoreCommand implements Runnable {
   }
 
   /** @param cluster as it is afterwards */
-  private record Changed(long id, StoreState state, boolean done, ListStoresResponse cluster) {}
+  private record Changed(
+      long id, StoreState state, boolean done, boolean waited, ListStoresResponse cluster) {}
 
   private int change(
       ClientOptions cluster,
@@ -166,7 +167,12 @@ public final class StoreCommand implements Runnable {
       StoreState state = begin(cluster, pd, id, change);
       return wait.wanted()
           ? await(pd, id, state, wait, done)
-          : new Changed(id.value(), state, /* done= */ true, pd.stores().join());
+          : new Changed(
+              id.value(),
+              state,
+              /* done= */ true,
+              /* waited= */ false,
+              pd.stores().join());
     });
     print(output, changed, /* drains= */ false);
     return changed.done() ? ExitCode.OK : ExitCode.NO;
@@ -184,7 +190,7 @@ public final class StoreCommand implements Runnable {
         .filter(each -> each.getStore().getStoreId() == id.value())
         .map(each -> each.getStore().getState())
         .findFirst();
-    return new Changed(id.value(), reached.orElse(state), over, now);
+    return new Changed(id.value(), reached.orElse(state), over, /* waited= */ true, now);
   }
 
   /** The drain stays in force, since a new store may be about to join. */
@@ -214,7 +220,10 @@ public final class StoreCommand implements Runnable {
     }
     output.print(json, out -> {
       out.println("store " + id + " is " + changed.state()
-          + (changed.done() ? "" : ", not complete: 'quorate store why " + id + "'")
+          + (changed.done()
+              ? ""
+              : ", " + (changed.waited() ? "timed out" : "not complete") + ": 'quorate store why "
+                  + id + "'")
           + (name.isEmpty() ? "" : " (server " + name + ")"));
       if (mustStay) {
         out.println(name + " must stay running: no other server can take its placement driver. "

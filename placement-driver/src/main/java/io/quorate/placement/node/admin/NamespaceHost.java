@@ -81,7 +81,7 @@ public final class NamespaceHost {
       image.stores().keySet().forEach(store -> group.registry().order(store, List.of()));
     }
     long now = nanoTime.getAsLong();
-    boolean used = table.version() > 0 || backendQuota() > 0;
+    boolean used = table.version() > 0 || (backendQuota() > 0 && image.isBootstrapped());
     if (used && now - checkedNanos >= CHECK_NANOS) {
       checkedNanos = now;
       List<NamespaceStatus> all = group.usage(table.all()).orElse(List.of());

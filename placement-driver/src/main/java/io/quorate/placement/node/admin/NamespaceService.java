@@ -202,7 +202,10 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
           revision);
       Optional<PlacementError> clash =
           portOfCluster(request, image).or(() -> refusalOfRoot(request, image));
-      if (clash.isPresent()) {
+      if (!image.isBootstrapped()) {
+        refuse.accept(
+            PlacementErrors.of(PlacementError.Code.BUSY, "the cluster has no regions yet: retry"));
+      } else if (clash.isPresent()) {
         refuse.accept(clash.get());
       } else if (image.with(change).proposalResult() instanceof ProposalResult.Refused refused) {
         refuse.accept(

@@ -156,6 +156,11 @@ public final class ServerService extends ServerAdminGrpc.ServerAdminImplBase
   }
 
   private Decision decide(ChangeServerRequest request, ServerChangeRule rule) {
+    if (!group.image().isBootstrapped()) {
+      return rule.refuse(
+          Refusal.UNSUPPORTED,
+          "members can be changed when the cluster has its first regions, and no rebuild of PD is in progress: retry");
+    }
     Supplier<ClusterHealth> now = () -> health.evaluate().orElseThrow();
     return switch (request.getChangeCase()) {
       case ADD -> rule.add(request.getAdd());

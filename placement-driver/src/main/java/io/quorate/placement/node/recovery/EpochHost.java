@@ -87,7 +87,7 @@ public final class EpochHost {
 
   private boolean isDue(BeginEpoch record) {
     ClusterImage image = group.machine().image();
-    return record.isDue(image);
+    return image.isBootstrapped() && record.isDue(image);
   }
 
   private CompletableFuture<?> begin(BeginEpoch record, long term) {

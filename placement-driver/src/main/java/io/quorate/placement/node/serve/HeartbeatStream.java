@@ -86,8 +86,12 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   @Override
   public synchronized void send(HeartbeatResponse response) {
     ClusterImage now = image.get();
-    super.send(response.toBuilder()
-        .setCounters(now.counters())
+    HeartbeatResponse.Builder complete = response.toBuilder();
+    // A PD that is being rebuilt must not replace the counters that it needs.
+    if (now.isBootstrapped()) {
+      complete.setCounters(now.counters());
+    }
+    super.send(complete
         .setClockMs(System.currentTimeMillis())
         .setHealth(health.report(store))
         .setNamespacesVersion(now.namespaces().table().version())
