@@ -192,6 +192,7 @@ public final class Wire {
     return Envelope.newBuilder()
         .setClusterId(clusterId)
         .setProtocolVersion(Protocol.VERSION)
+        .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX)
         .setClientId(clientId)
         .setToStore(to.value())
         .build();

@@ -80,7 +80,7 @@ class AbandonedTransactionIT {
   @CsvSource({
     "Prewrite,1,nothing",
     "Prewrite,2,nothing",
-    "Stamp,1,nothing",
+    "RequestRevision,1,nothing",
     "CommitPrimary,1,unknown",
     "Commit,1,all",
     "Forget,1,all"
