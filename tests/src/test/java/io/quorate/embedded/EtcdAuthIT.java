@@ -26,6 +26,7 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.AuthPlacementGrpc;
@@ -157,6 +158,7 @@ class EtcdAuthIT {
           .setNonce(7)
           .setEnable(AuthEnableRequest.getDefaultInstance());
       call.getEnvelopeBuilder()
+          .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX)
           .setClusterId(auth(first)
               .authStatus(AuthStatusRequest.getDefaultInstance())
               .getHeader()

@@ -219,7 +219,9 @@ final class ModelCluster implements AutoCloseable {
    * Restarts PD with a retention that is longer than the run, and returns the compacted revision.
    */
   long endShortRetention() {
-    history = HistoryLimits.defaults();
+    // The default would leave the cluster's setting as it is.
+    history =
+        new HistoryLimits(new Retention(Retention.Mode.PERIODIC, 7_200_000), 1_000, 60_000, 60_000);
     restartPd();
     processes.awaitReady(Run.TIMEOUT);
     return client.placement().history().show().join().getCompacted();
