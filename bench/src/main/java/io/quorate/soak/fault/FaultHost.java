@@ -23,7 +23,6 @@ import java.util.function.Supplier;
 
 /** Injects faults into the processes of a cluster, and reverts them. Not thread-safe. */
 public final class FaultHost implements AutoCloseable {
-  private static final Duration LEADER_MAX = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Processes processes;
