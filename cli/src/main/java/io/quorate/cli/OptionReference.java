@@ -45,7 +45,7 @@ final class OptionReference {
   private static final Set<String> NOT_IN_FILES = Set.of("--help", "--version", "--config");
   private static final Pattern ENVIRONMENT = Pattern.compile("\\$\\{env:\\w+:-(.*)}");
   private static final String TABLE_HEAD =
-      "\n| option | value | processes | meaning |\n|---|---|---|---|\n";
+      "\n## List of options\n\n| option | value | processes | meaning |\n|---|---|---|---|\n";
   private static final int COMMENT_COLUMNS = 100;
 
   private OptionReference() {}
@@ -73,27 +73,24 @@ final class OptionReference {
         .replaceFirst("$1");
   }
 
-  static String text(ArgSpec option) {
+  private static String text(ArgSpec option) {
     String byDefault = defaultOf(option);
     return String.join(" ", option.description())
         .replace("${DEFAULT-VALUE}", byDefault)
         .replace("%%", "%");
   }
 
-  /** The tables of the manual that list each option once, with the processes that have it. */
-  static String tables(CommandLine root) {
-    return "\n## All options\n" + table(root, /* tuning= */ false)
-        + "\n## Tuning\n\nThe defaults suit most clusters.\n" + table(root, /* tuning= */ true);
-  }
-
   private record Row(String name, String value, String meaning) {}
 
-  /** An option whose meaning differs between the processes has adjacent rows. */
-  private static String table(CommandLine root, boolean tuning) {
+  /**
+   * Returns the table of the manual, which lists each option with the processes that have it. It
+   * omits those for tuning. An option whose meaning differs between the processes has adjacent rows.
+   */
+  static String table(CommandLine root) {
     Map<String, Map<Row, List<String>>> byName = new LinkedHashMap<>();
     for (Server server : Server.values()) {
       for (OptionSpec option : options(root, server)) {
-        if (GroupedHelp.isTuning(option) == tuning) {
+        if (!GroupedHelp.isTuning(option)) {
           String value = option.arity().max() == 0 ? "true, false" : option.paramLabel();
           byName
               .computeIfAbsent(name(option), first -> new LinkedHashMap<>())

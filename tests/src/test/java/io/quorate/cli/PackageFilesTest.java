@@ -38,14 +38,16 @@ class PackageFilesTest {
     assertThat(current).containsOnlyOnce(GENERATED);
     String page = current.substring(0, current.indexOf(GENERATED))
         + GENERATED
-        + OptionReference.tables(Quorate.commandLine());
+        + OptionReference.table(Quorate.commandLine());
     if (Boolean.getBoolean(UPDATE)) {
       Files.writeString(PAGE, page);
     }
     assertThat(Files.readString(PAGE))
         .as("docs/options.md is out of date: run " + UPDATE_COMMAND)
         .isEqualTo(page);
-    assertThat(page).contains("| `data-dir` |", "| `region-split-size` | SIZE | server, store |");
+    assertThat(page)
+        .contains("| `data-dir` |", "| `max-request-bytes` | SIZE | server, store |")
+        .doesNotContain("| `region-split-size` |");
     assertThat(page.lines().filter(line -> line.startsWith("| `"))).doesNotHaveDuplicates();
   }
 
@@ -60,9 +62,11 @@ class PackageFilesTest {
         .as("docs/commands.md is out of date: run " + UPDATE_COMMAND)
         .isEqualTo(page);
     assertThat(page)
-        .contains("### quorate region split", "| `--key-column NAME` |")
-        .containsOnlyOnce("| `--s3-region NAME` |")
-        .doesNotContain("${", "%%");
+        .containsOnlyOnce("| `region split` | ")
+        .containsOnlyOnce("| `archive` | ")
+        .doesNotContain("${", "%%", "| `soak");
+    assertThat(page.lines().filter(line -> line.startsWith("| `")))
+        .allMatch(row -> row.endsWith(". |"), "ends with a whole sentence");
   }
 
   @Test

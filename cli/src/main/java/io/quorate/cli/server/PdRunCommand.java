@@ -90,7 +90,7 @@ public final class PdRunCommand implements Callable<Integer> {
       description = {
         "Use this only if the data of all placement drivers is lost. It rebuilds the placement data from the stores into an empty --data-dir.",
         "NAME is any word not used for an earlier rebuild, for example the date. Use the same on all placement drivers. 'quorate recover pd' shows the progress and completes the rebuild.",
-        "Users and roles are lost: authentication is off after the rebuild."
+        "Users and roles are lost."
       })
   private String rebuild = "";
 
