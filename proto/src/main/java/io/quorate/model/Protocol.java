@@ -23,7 +23,7 @@ public final class Protocol {
 
   /**
    * Highest feature level that this build supports. The cluster's level rises to it once all
-   * placement drivers and stores support it. {@code docs/upgrade.md} lists what each level adds.
+   * placement drivers and stores support it. {@code docs/protocols/formats.md} lists the levels.
    */
   public static final int FEATURE_LEVEL_MAX = 16;
 

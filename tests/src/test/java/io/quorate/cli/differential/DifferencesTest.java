@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class DifferencesTest {
-  private static final Path PAGE = Path.of("..", "docs", "etcd-compatibility.md");
+  private static final Path PAGE = Path.of("..", "docs", "protocols", "etcd.md");
   private static final String HEAD = "| in Quorate | reason |\n|---|---|\n";
 
   @Test
