@@ -17,7 +17,17 @@
   <fileSets>
     <fileSet><directory>${project.build.directory}/generated-files</directory><outputDirectory>/</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>${project.basedir}/src/files</directory><outputDirectory>/</outputDirectory><fileMode>0644</fileMode></fileSet>
-    <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory><fileMode>0644</fileMode>
+      <!-- The pages for contributors. DocumentLinksTest checks that no other page links to them. -->
+      <excludes>
+        <exclude>architecture.md</exclude>
+        <exclude>decisions/</exclude>
+        <exclude>jraft.md</exclude>
+        <exclude>protocols/</exclude>
+        <exclude>testing.md</exclude>
+      </excludes>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>

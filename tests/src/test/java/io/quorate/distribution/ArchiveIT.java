@@ -52,6 +52,18 @@ class ArchiveIT {
   }
 
   @Test
+  void containsNoPagesForContributors() throws Exception {
+    assertThat(files())
+        .contains(Path.of("docs/guarantees.md"), Path.of("docs/cluster.svg"))
+        .doesNotContain(
+            Path.of("docs/architecture.md"),
+            Path.of("docs/decisions"),
+            Path.of("docs/jraft.md"),
+            Path.of("docs/protocols"),
+            Path.of("docs/testing.md"));
+  }
+
+  @Test
   void jarsOfToolsAreApartAndUnusedOnesAreAbsent() throws Exception {
     List<String> files = files().stream().map(Path::toString).toList();
     for (String tool :

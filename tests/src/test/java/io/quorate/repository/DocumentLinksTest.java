@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,25 +16,32 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that every relative link in the Markdown pages leads to a file, and to a heading if it
- * names one.
+ * names one. A page of the package may link only to files of the package.
  */
 class DocumentLinksTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path DOCS = ROOT.resolve("docs");
+
+  /** What {@code distribution/src/assembly/archive.xml} leaves out of the package. */
+  private static final List<Path> FOR_CONTRIBUTORS = Stream.of(
+          "architecture.md", "decisions", "jraft.md", "protocols", "testing.md")
+      .map(DOCS::resolve)
+      .toList();
 
   @Test
   void relativeLinksResolve() throws IOException {
-    Path root = Path.of(System.getProperty("user.dir")).toAbsolutePath().getParent();
     List<Path> pages = new ArrayList<>(List.of(
-        root.resolve("README.md"),
-        root.resolve("CHANGELOG.md"),
-        root.resolve("CONTRIBUTING.md"),
-        root.resolve("raft/README.md"),
-        root.resolve("examples/README.md"),
-        root.resolve("bench/README.md"),
-        root.resolve("bench/peers/README.md")));
-    try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
+        ROOT.resolve("README.md"),
+        ROOT.resolve("CHANGELOG.md"),
+        ROOT.resolve("CONTRIBUTING.md"),
+        ROOT.resolve("raft/README.md"),
+        ROOT.resolve("examples/README.md"),
+        ROOT.resolve("bench/README.md"),
+        ROOT.resolve("bench/peers/README.md")));
+    try (Stream<Path> files = Files.walk(DOCS)) {
       files.filter(DocumentLinksTest::isPage).forEach(pages::add);
     }
 
@@ -44,8 +52,8 @@ class DocumentLinksTest {
       while (link.find()) {
         if (!link.group(1).contains("://")) {
           links++;
-          if (!resolves(page, link.group(1)) || leavesTheArchive(root, page, link.group(1))) {
-            broken.add(root.relativize(page) + " links to " + link.group(1));
+          if (!resolves(page, link.group(1)) || leavesTheArchive(page, link.group(1))) {
+            broken.add(ROOT.relativize(page) + " links to " + link.group(1));
           }
         }
       }
@@ -61,21 +69,29 @@ class DocumentLinksTest {
         Files.readString(Path.of("../distribution/src/files/prometheus/quorate-alerts.yml"));
     assertThat(Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?").matcher(alerts).results())
         .isNotEmpty()
-        .allSatisfy(page -> assertThat(resolves(Path.of("../README.md"), page.group()))
-            .as(page.group())
-            .isTrue());
+        .extracting(MatchResult::group)
+        .allSatisfy(link -> {
+          Path changelog = ROOT.resolve("CHANGELOG.md");
+          assertThat(resolves(changelog, link)).as(link).isTrue();
+          assertThat(leavesTheArchive(changelog, link)).as(link).isFalse();
+        });
   }
 
-  /** The archive has {@code docs}, the changelog, and a README of its own with other headings. */
-  private static boolean leavesTheArchive(Path root, Path page, String link) {
-    Path docs = root.resolve("docs");
-    Path target = page.resolveSibling(link).normalize();
-    return page.startsWith(docs)
-        && !target.startsWith(docs)
-        && !target.equals(root.resolve("README.md"))
-        && !page.resolveSibling(link.replaceFirst("#.*", ""))
-            .normalize()
-            .equals(root.resolve("CHANGELOG.md"));
+  /** The archive has a README of its own, with other headings. */
+  private static boolean leavesTheArchive(Path page, String link) {
+    return isPackaged(page)
+        && !isPackaged(target(page, link))
+        && !page.resolveSibling(link).normalize().equals(ROOT.resolve("README.md"));
+  }
+
+  private static boolean isPackaged(Path file) {
+    return file.equals(ROOT.resolve("CHANGELOG.md"))
+        || (file.startsWith(DOCS) && FOR_CONTRIBUTORS.stream().noneMatch(file::startsWith));
+  }
+
+  private static Path target(Path page, String link) {
+    String file = link.replaceFirst("#.*", "");
+    return file.isEmpty() ? page : page.resolveSibling(file).normalize();
   }
 
   private static boolean isPage(Path file) {
@@ -88,8 +104,7 @@ class DocumentLinksTest {
 
   private static boolean resolves(Path page, String link) throws IOException {
     int mark = link.indexOf('#');
-    String file = mark < 0 ? link : link.substring(0, mark);
-    Path target = file.isEmpty() ? page : page.resolveSibling(file).normalize();
+    Path target = target(page, link);
     if (!Files.exists(target)) {
       return false;
     }
