@@ -33,6 +33,10 @@
       <groupId>io.quorate</groupId><artifactId>quorate-store-node</artifactId>
       <exclusions><exclusion><groupId>io.quorate</groupId><artifactId>${raft.excluded}</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId><artifactId>quorate-server</artifactId>
+      <exclusions><exclusion><groupId>io.quorate</groupId><artifactId>${raft.excluded}</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Only for those who use the extension, and they have it. -->

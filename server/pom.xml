@@ -16,7 +16,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-placement-driver</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-store-node</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

@@ -32,6 +32,7 @@
               <include>io.quorate:quorate-placement-driver</include>
               <include>io.quorate:quorate-gateway</include>
               <include>io.quorate:quorate-store-node</include>
+              <include>io.quorate:quorate-server</include>
               <include>io.grpc:grpc-inprocess</include>
               <include>com.google.protobuf:protobuf-java-util</include>
               <include>com.github.ben-manes.caffeine:caffeine</include>

@@ -40,30 +40,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster in this JVM, with real placement drivers and stores, connections on the loopback
- * interface, and data on disk. PD members and stores are numbered from 1 in the order in which they
- * were started. PD assigns the same numbers to the stores, since they join in this order.
+ * A whole cluster in this JVM, with connections on the loopback interface, and data on disk. Each
+ * store runs in a server, as in production, unless {@link Builder#pds} is set. Stores are numbered
+ * from 1 in the order in which they were started. PD assigns the same numbers to them, since they
+ * join in this order.
  *
  * <p>The methods that start, stop and close processes block. Do not call them concurrently for the
  * same process.
  */
 @Api
 public final class EmbeddedCluster implements AutoCloseable {
-  private static final String HOST = "127.0.0.1";
-
-  private final Builder plan;
-  private final Path directory;
+  private final NodePlan plan;
   private final boolean temporary;
-  private final Map<Integer, String> pdAddresses = new TreeMap<>();
-
-  @GuardedBy("this")
-  private final Map<Integer, StoreAddresses> storeAddresses = new TreeMap<>();
-
-  @GuardedBy("this")
-  private final Map<Integer, PlacementNode> pds = new TreeMap<>();
-
-  @GuardedBy("this")
-  private final Map<Integer, StoreNode> stores = new TreeMap<>();
+  private final Nodes nodes;
 
   @GuardedBy("this")
   private @Nullable QuorateClient client;
@@ -71,7 +60,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   /** Builds the configuration of a cluster. Not thread-safe. */
   public static final class Builder {
     private int stores = 3;
-    private int pds = 1;
+    private Optional<Integer> pds = Optional.empty();
     private int replicas = 3;
     private List<Bytes> splitKeys = List.of();
     private PortPlan ports = PortPlan.anyFree();
@@ -82,7 +71,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     private UnaryOperator<StoreConfig> storeConfig = UnaryOperator.identity();
     private UnaryOperator<PlacementConfig> pdConfig = UnaryOperator.identity();
 
-    private BiFunction<StoreConfig, MeterRegistry, StoreNode> storeStarter = StoreNode::start;
+    private StoreEngineConfig limits = StoreEngineConfig.defaults();
+    private BiFunction<StoreConfig, MeterRegistry, StoreNode> storeStarter =
+        (config, metrics) -> StoreNode.start(config, metrics, limits);
 
     private Builder() {}
 
@@ -91,13 +82,19 @@ public final class EmbeddedCluster implements AutoCloseable {
      * does. Default: 128.
      */
     public Builder maxTxnOperations(int operations) {
-      StoreEngineConfig limits = StoreEngineConfig.defaults().withMaxTxnOperations(operations);
-      return storeStarter((config, metrics) -> StoreNode.start(config, metrics, limits));
+      return limits(limits.withMaxTxnOperations(operations));
     }
 
-    /** Replaces the way to start a store, for tests that change its internal limits. */
+    /** Sets the internal limits of each store, for tests. */
+    Builder limits(StoreEngineConfig changed) {
+      limits = changed;
+      return this;
+    }
+
+    /** Replaces the way to start a store, for tests of the network. Implies separate PDs. */
     Builder storeStarter(BiFunction<StoreConfig, MeterRegistry, StoreNode> starter) {
       storeStarter = starter;
+      pds = pds.or(() -> Optional.of(1));
       return this;
     }
 
@@ -110,13 +107,17 @@ public final class EmbeddedCluster implements AutoCloseable {
       return this;
     }
 
-    /** Sets the number of placement drivers: 1 (the default), 3 or 5. */
+    /**
+     * Runs 1, 3 or 5 placement drivers apart from the stores, so that each can be stopped alone. By
+     * default PD runs in the first three servers, or in the first one if there are fewer. An
+     * existing data directory keeps its form.
+     */
     public Builder pds(int count) {
       if (count != 1 && count != 3 && count != 5) {
         throw new IllegalArgumentException(
             "a cluster has 1, 3 or 5 placement drivers, not " + count);
       }
-      pds = count;
+      pds = Optional.of(count);
       return this;
     }
 
@@ -202,7 +203,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public EmbeddedCluster start() {
       EmbeddedCluster cluster = new EmbeddedCluster(this);
       try {
-        cluster.startAll();
+        cluster.startAll(readyTimeout);
         return cluster;
       } catch (RuntimeException e) {
         cluster.close();
@@ -215,38 +216,42 @@ public final class EmbeddedCluster implements AutoCloseable {
     return new Builder();
   }
 
-  private EmbeddedCluster(Builder plan) {
-    this.plan = plan;
-    this.temporary = plan.dataDir.isEmpty();
+  private EmbeddedCluster(Builder builder) {
+    temporary = builder.dataDir.isEmpty();
+    Path directory = builder.dataDir.orElseGet(EmbeddedCluster::temporaryDirectory);
+    plan = new NodePlan(
+        directory,
+        builder.stores,
+        builder.replicas,
+        builder.splitKeys,
+        builder.ports,
+        builder.key,
+        builder.storeMeters,
+        builder.storeConfig,
+        builder.pdConfig);
+    Optional<Integer> separate = Servers.existIn(directory)
+        ? Optional.empty()
+        : builder.pds.or(() -> SeparateNodes.pdsIn(directory));
+    nodes = separate.isPresent()
+        ? new SeparateNodes(plan, separate.get(), builder.storeStarter)
+        : new Servers(plan, builder.limits);
+  }
+
+  private static Path temporaryDirectory() {
     try {
-      this.directory = temporary ? Files.createTempDirectory("quorate-") : plan.dataDir.get();
+      return Files.createTempDirectory("quorate-");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    List<Integer> free = plan.ports.base() == 0 ? FreePorts.take(plan.pds) : List.of();
-    for (int member = 1; member <= plan.pds; member++) {
-      int port = free.isEmpty() ? plan.ports.pd(member) : free.get(member - 1);
-      pdAddresses.put(member, HOST + ":" + port);
-    }
   }
 
-  private void startAll() {
-    inParallel(pdAddresses.keySet(), this::startPd);
-    for (int store = 1; store <= plan.stores; store++) {
-      try {
-        startStore(store);
-      } catch (StoreStartException e) {
-        if (e.retiredStore().isEmpty()) {
-          throw e;
-        }
-        // The store was drained in an earlier run, and holds no replicas.
-      }
-    }
-    readiness().awaitStarted(plan.readyTimeout, () -> {}, this::storeProblem);
+  private void startAll(Duration timeout) {
+    nodes.startAll(timeout);
+    readiness().awaitStarted(timeout, () -> {}, this::storeProblem);
   }
 
-  private synchronized String storeProblem() {
-    return stores.values().stream()
+  private String storeProblem() {
+    return nodes.runningStores().stream()
         .map(store ->
             store.health().check(HealthQuestion.READY).join().problem(HealthQuestion.READY))
         .filter(problem -> !problem.isEmpty())
@@ -254,73 +259,42 @@ public final class EmbeddedCluster implements AutoCloseable {
         .orElse("");
   }
 
+  /** Returns whether the stores run in servers, and not apart from the placement drivers. */
+  public boolean hasServers() {
+    return nodes instanceof Servers;
+  }
+
   /** Starts a stopped placement driver. */
   public void startPd(int member) {
-    Map<Long, String> members = new TreeMap<>();
-    if (plan.pds > 1) {
-      pdAddresses.forEach((id, address) -> members.put((long) id, address));
-    }
-    PlacementConfig config = PlacementConfig.defaults(directory.resolve("pd-" + member))
-        .withMember(member, pdAddress(member), "", members)
-        .withBootstrap(plan.stores, plan.splitKeys, plan.replicas);
-    PlacementNode node = PlacementNode.start(
-        plan.pdConfig.apply(config), PlacementParts.plaintext(new SimpleMeterRegistry(), plan.key));
-    synchronized (this) {
-      pds.put(member, node);
-    }
+    nodes.startPd(member);
   }
 
   /** Starts a stopped store. A store with a new number joins the cluster. */
-  public synchronized void startStore(int store) {
-    StoreAddresses addresses = storeAddresses.computeIfAbsent(store, this::firstAddresses);
-    StoreConfig config = StoreConfig.defaults(
-            addresses, Endpoint.parseList(pdAddresses()), directory.resolve("store-" + store))
-        .withKey(plan.key);
-    StoreNode node =
-        plan.storeStarter.apply(plan.storeConfig.apply(config), plan.storeMeters.get());
-    stores.put(store, node);
-    // A restarted store uses its previous ports, like a real process.
-    storeAddresses.put(
-        store,
-        StoreAddresses.of(
-            HostPort.parse(node.clientAddress()), HostPort.parse(node.peerAddress())));
+  public void startStore(int store) {
+    nodes.startStore(store);
   }
 
-  /** The system would give a port of its own choice to another socket while the store is down. */
-  private StoreAddresses firstAddresses(int store) {
-    List<Integer> ports = plan.ports.base() == 0
-        ? FreePorts.take(2)
-        : List.of(plan.ports.storeClients(store), plan.ports.storePeers(store));
-    return StoreAddresses.of(new HostPort(HOST, ports.get(0)), new HostPort(HOST, ports.get(1)));
+  /** Stops a store cleanly, with its whole server. */
+  public void stopStore(int store) {
+    nodes.stopStore(store);
   }
 
-  /** Stops a store cleanly. */
-  public synchronized void stopStore(int store) {
-    StoreNode node = stores.remove(store);
-    if (node != null) {
-      node.close();
-    }
+  /**
+   * Stops a store as if it was killed, with its whole server: it transfers no leadership and sends
+   * no responses.
+   */
+  public void killStore(int store) {
+    nodes.killStore(store);
   }
 
-  /** Stops a store as if it was killed: it transfers no leadership and sends no responses. */
-  public synchronized void killStore(int store) {
-    StoreNode node = stores.remove(store);
-    if (node != null) {
-      node.kill();
-    }
-  }
-
-  /** Stops a placement driver. */
-  public synchronized void stopPd(int member) {
-    PlacementNode node = pds.remove(member);
-    if (node != null) {
-      node.close();
-    }
+  /** Stops a placement driver. The PD of servers has the number 1, and stops in all of them. */
+  public void stopPd(int member) {
+    nodes.stopPd(member);
   }
 
   /** Returns a store, if it is running. */
-  public synchronized Optional<StoreNode> store(int store) {
-    return Optional.ofNullable(stores.get(store));
+  public Optional<StoreNode> store(int store) {
+    return nodes.store(store);
   }
 
   /** Waits until every region serves a linearizable read. */
@@ -329,26 +303,26 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private ReadinessLoop readiness() {
-    return new ReadinessLoop(pdAddresses(), plan.key.map(Credentials::system));
+    return new ReadinessLoop(pdAddresses(), plan.key().map(Credentials::system));
   }
 
   /**
    * Returns the addresses of all placement drivers, separated by commas, for client configurations.
    */
   public String pdAddresses() {
-    return String.join(",", pdAddresses.values());
+    return String.join(",", nodes.pdAddresses());
   }
 
   public String pdAddress(int member) {
-    return Optional.ofNullable(pdAddresses.get(member)).orElseThrow();
+    return nodes.pdAddresses().get(member - 1);
   }
 
-  public synchronized String storeAddress(int store) {
-    return Optional.ofNullable(storeAddresses.get(store)).orElseThrow().client().toString();
+  public String storeAddress(int store) {
+    return nodes.addresses(store).client().toString();
   }
 
-  public synchronized String storePeerAddress(int store) {
-    return Optional.ofNullable(storeAddresses.get(store)).orElseThrow().peer().toString();
+  public String storePeerAddress(int store) {
+    return nodes.addresses(store).peer().toString();
   }
 
   /**
@@ -361,7 +335,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     if (shared == null || shared.isClosed()) {
       ClientConfig anonymous = ClientConfig.of(pdAddresses());
       shared = QuorateClient.open(
-          plan.key.map(Credentials::system).map(anonymous::withCredentials).orElse(anonymous));
+          plan.key().map(Credentials::system).map(anonymous::withCredentials).orElse(anonymous));
       client = shared;
     }
     return shared;
@@ -375,28 +349,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     if (shared != null) {
       shared.close();
     }
-    // All stores stop, so there is none that could take over the leaderships.
-    List<StoreNode> running = List.copyOf(stores.values());
-    stores.clear();
-    inParallel(running, StoreNode::kill);
-    List<PlacementNode> drivers = List.copyOf(pds.values());
-    pds.clear();
-    inParallel(drivers, PlacementNode::close);
+    nodes.killAll();
     if (temporary) {
-      Directories.delete(directory);
-    }
-  }
-
-  /** Returns when all tasks have ended, also if one has failed. */
-  private static <T> void inParallel(Collection<T> items, Consumer<T> work) {
-    CompletableFuture<?>[] tasks = items.stream()
-        .map(item ->
-            CompletableFuture.runAsync(() -> work.accept(item), task -> new Thread(task).start()))
-        .toArray(CompletableFuture<?>[]::new);
-    try {
-      CompletableFuture.allOf(tasks).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+      Directories.delete(plan.directory());
     }
   }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiscoveryLoop {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryLoop.class);
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final Duration LOG_PERIOD = Duration.ofSeconds(5);
 
@@ -43,8 +43,7 @@ final class DiscoveryLoop {
   private final DiscoveryService service;
   private Map<String, String> failures = Map.of();
   private boolean called;
-  private final FoundingGuard guard =
-      new FoundingGuard(FoundingGuard.DELAY, System::nanoTime, caller -> called = true);
+  private final FoundingGuard guard;
 
   DiscoveryLoop(
       ServerConfig config, ServerDirectory directory, StartRule rule, DiscoveryService service) {
@@ -53,6 +52,7 @@ final class DiscoveryLoop {
     this.directory = directory;
     this.rule = rule;
     this.contacts = new TreeSet<>(config.cluster().contacts());
+    this.guard = new FoundingGuard(config.foundingDelay(), System::nanoTime, _ -> called = true);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.listen.ListenAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import java.util.function.Function;
  * @param placements returns the configuration of a PD member for its directory, without its id and
  *     group
  * @param options the settings of the cluster that the server was given, by name
+ * @param foundingDelay how long the server listens for an existing cluster before it creates one;
+ *     zero if there can be none
  */
 public record ServerConfig(
     Path dataDir,
@@ -36,7 +39,8 @@ public record ServerConfig(
     Function<List<Endpoint>, StoreConfig> stores,
     StoreEngineConfig engine,
     Function<Path, PlacementConfig> placements,
-    Map<String, String> options) {
+    Map<String, String> options,
+    Duration foundingDelay) {
   /** Reports invalid options before the server writes or waits for anything. */
   public ServerConfig {
     var _ = stores.apply(List.of(Endpoint.parse(cluster.self())));

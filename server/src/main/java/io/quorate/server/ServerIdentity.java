@@ -1,8 +1,7 @@
 package io.quorate.server;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.gson.Gson;
+import com.google.gson.annotations.SerializedName;
 import io.quorate.file.Checksums;
 import io.quorate.proto.ServerDescription.Stage;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -33,8 +33,7 @@ record ServerIdentity(
     String rebuild) {
   private static final int FORMAT = 1;
   private static final long DRAWN_ID_MIN = 1_000_000;
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  private static final Gson JSON = new Gson();
 
   /** The relation of this server's PD member to its group. The names are stored. */
   enum Placement {
@@ -45,7 +44,7 @@ record ServerIdentity(
      * Not yet a voter. It runs only while PD's leader wants it. Releases up to 0.9 also stored
      * CANDIDATE.
      */
-    @JsonAlias("CANDIDATE")
+    @SerializedName(value = "INVITED", alternate = "CANDIDATE")
     INVITED,
     /** Was added later. */
     JOINED
@@ -100,8 +99,8 @@ record ServerIdentity(
   }
 
   /** Returns two lines: format and checksum, then the components as JSON. */
-  String encode() throws IOException {
-    String json = JSON.writeValueAsString(this) + "\n";
+  String encode() {
+    String json = JSON.toJson(this) + "\n";
     return header(json) + json;
   }
 
@@ -110,7 +109,12 @@ record ServerIdentity(
     if (!text.startsWith(header(json))) {
       throw new IOException("the identity is corrupt, or has another format than " + FORMAT);
     }
-    return JSON.readValue(json, ServerIdentity.class);
+    ServerIdentity identity = JSON.fromJson(json, ServerIdentity.class);
+    // Gson reads an unknown name as null.
+    if (Objects.isNull(identity.stage) || Objects.isNull(identity.placement)) {
+      throw new IOException("the identity has a state that this release does not know");
+    }
+    return identity;
   }
 
   private static String header(String json) {

@@ -522,6 +522,30 @@ public final class ServerNode implements AutoCloseable {
     return placement.map(text).orElse("");
   }
 
+  public StoreNode store() {
+    return store;
+  }
+
+  /** Stops only the PD member, as if it had failed. For tests. */
+  public synchronized void suspendPlacement() {
+    placement.ifPresent(PlacementNode::kill);
+    stopPlacement();
+  }
+
+  /** Reverts {@link #suspendPlacement}. */
+  public synchronized void resumePlacement() {
+    if (directory.identity().placement() != Placement.NONE) {
+      new OwnMember(storeConfig()).start();
+    }
+  }
+
+  /** Stops the server as if its process was killed: no leadership is transferred. */
+  public synchronized void kill() {
+    store.kill();
+    suspendPlacement();
+    close();
+  }
+
   /** Transfers the leaderships of PD and of the regions, and stops in bounded time. */
   @Override
   public synchronized void close() {

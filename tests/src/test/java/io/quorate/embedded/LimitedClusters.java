@@ -29,6 +29,6 @@ public final class LimitedClusters {
 
   public static EmbeddedCluster.Builder with(
       EmbeddedCluster.Builder cluster, StoreEngineConfig limits) {
-    return cluster.storeStarter((config, metrics) -> StoreNode.start(config, metrics, limits));
+    return cluster.limits(limits);
   }
 }

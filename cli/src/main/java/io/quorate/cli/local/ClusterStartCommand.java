@@ -131,7 +131,7 @@ final class ClusterStartCommand implements Callable<Integer> {
           count,
           fresh.initialRegions(),
           settings,
-          servers);
+          ofDev.map(ClusterLayout::servers).orElse(servers));
     }
     ClusterLayout before = existing.get();
     if (!before.settings().entrySet().containsAll(settings.entrySet())) {

@@ -1,5 +1,7 @@
 package io.quorate.cli.local;
 
+import io.quorate.client.transport.Endpoint;
+import java.util.List;
 import io.quorate.auth.ClusterKey;
 import io.quorate.cli.server.MemoryOptions;
 import io.quorate.cli.server.OwnerLock;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
     name = "dev",
     sortOptions = false,
     description = {
-      "Runs a complete cluster in this process until Ctrl-C: placement drivers and stores on loopback ports.",
+      "Runs a complete cluster in this process until Ctrl-C: three servers on loopback ports.",
       "Prints all addresses, and a line with 'ready' when the cluster is ready. 'cluster add' adds stores."
     })
 public final class DevCommand implements Callable<Integer> {
@@ -54,9 +56,9 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--pds",
       paramLabel = "N",
-      defaultValue = "1",
-      description = "Number of placement drivers: 1, 3 or 5. Default: ${DEFAULT-VALUE}.")
-  private int pds;
+      description =
+          "Run 1, 3 or 5 placement drivers apart from the stores. Default: each store runs in a server, and up to three servers run PD.")
+  private @Nullable Integer pds;
 
   @Option(
       names = "--port",
@@ -90,7 +92,10 @@ public final class DevCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    EmbeddedCluster.Builder builder = EmbeddedCluster.builder().stores(stores).pds(pds);
+    EmbeddedCluster.Builder builder = EmbeddedCluster.builder().stores(stores);
+    if (pds != null) {
+      builder.pds(pds);
+    }
     if (dataDir != null) {
       // Stores that were added at an earlier run hold replicas. Now they run in this process.
       stores = Math.max(stores, directory(dataDir).stores());
@@ -134,11 +139,9 @@ public final class DevCommand implements Callable<Integer> {
         .getErr()
         .printf(
             Locale.ROOT,
-            "quorate: starting %d store%s and %d placement driver%s; QUORATE_LOG=INFO shows their log%n",
+            "quorate: starting %d store%s; QUORATE_LOG=INFO shows the log%n",
             stores,
-            stores == 1 ? "" : "s",
-            pds,
-            pds == 1 ? "" : "s");
+            stores == 1 ? "" : "s");
     DevDirectory files = directory(dataDir == null ? temporaryDirectory() : dataDir);
     Path path = files.cluster().directory();
     Runnable cleanUp = dataDir == null ? () -> Directories.delete(path) : () -> {};
@@ -147,16 +150,16 @@ public final class DevCommand implements Callable<Integer> {
         // Without a key, authentication could not be enabled.
         builder.clusterKey(ClusterKey.read(ClusterKeyFile.makeIfOwn(keyFile(path))));
       }
+      // The reads that await the first leaders are slow, and no concern of the user.
+      EmbeddedCluster cluster = SlowLogPause.during(builder.dataDir(path)::start);
       ClusterLayout layout = new ClusterLayout(
           stores,
-          pds,
+          pdAddresses(cluster).size(),
           port,
           stores,
           fresh.initialRegions(),
           ClusterLayout.keySettings(keyFile(path)),
-          /* servers= */ false);
-      // The reads that await the first leaders are slow, and no concern of the user.
-      EmbeddedCluster cluster = SlowLogPause.during(builder.dataDir(path)::start);
+          cluster.hasServers());
       OwnerLock lock = files.claim(layout);
       return new DevCluster(
           console
@@ -183,7 +186,7 @@ public final class DevCommand implements Callable<Integer> {
       ClusterHost.requireFreePort("store " + store, ports.storeClients(store), advice);
       ClusterHost.requireFreePort("store " + store, ports.storePeers(store), advice);
     }
-    for (int pd = 1; pd <= pds; pd++) {
+    for (int pd = 1; pd <= (pds != null ? pds : stores < 3 ? 1 : 3); pd++) {
       ClusterHost.requireFreePort("placement driver " + pd, ports.pd(pd), advice);
     }
   }
@@ -217,11 +220,15 @@ public final class DevCommand implements Callable<Integer> {
         .orElse(ClusterKeyFile.path(directory));
   }
 
+  private static List<Endpoint> pdAddresses(EmbeddedCluster cluster) {
+    return Endpoint.parseList(cluster.pdAddresses());
+  }
+
   private String listing(DevCluster running) {
     EmbeddedCluster cluster = running.page().cluster();
     Path directory = running.files().cluster().directory();
     StringBuilder text = new StringBuilder();
-    for (int pd = 1; pd <= pds; pd++) {
+    for (int pd = 1; !cluster.hasServers() && pd <= pdAddresses(cluster).size(); pd++) {
       text.append("pd ")
           .append(pd)
           .append("     ")

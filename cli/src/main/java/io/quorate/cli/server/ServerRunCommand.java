@@ -1,5 +1,6 @@
 package io.quorate.cli.server;
 
+import io.quorate.placement.node.member.FoundingGuard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -159,7 +160,8 @@ public final class ServerRunCommand implements Callable<Integer> {
         stores,
         store.engine(),
         placements,
-        placement.options(spec));
+        placement.options(spec),
+        FoundingGuard.DELAY);
   }
 
   private StoreConfig storeConfig(List<Endpoint> pd) {

@@ -25,11 +25,9 @@ public final class SharedCluster {
   private SharedCluster(Class<?> test, WithQuorate wanted) {
     this.test = test;
     this.namespace = wanted.namespace();
-    this.cluster = EmbeddedCluster.builder()
-        .stores(wanted.stores())
-        .pds(wanted.pds())
-        .splitKeys(wanted.splitKeys())
-        .start();
+    EmbeddedCluster.Builder builder =
+        EmbeddedCluster.builder().stores(wanted.stores()).splitKeys(wanted.splitKeys());
+    this.cluster = (wanted.pds() == 0 ? builder : builder.pds(wanted.pds())).start();
     try {
       if (!namespace.isEmpty()) {
         cluster.client().namespaces().create(namespace).join();

@@ -24,8 +24,8 @@ public @interface WithQuorate {
   /** Number of stores. */
   int stores() default 1;
 
-  /** Number of placement drivers: 1, 3 or 5. */
-  int pds() default 1;
+  /** Number of placement drivers apart from the stores: 1, 3 or 5. With 0, servers run both. */
+  int pds() default 0;
 
   /** Keys at which the first regions are split. */
   String[] splitKeys() default {};

@@ -292,6 +292,11 @@ public final class PlacementNode implements AutoCloseable {
     }
   }
 
+  /** Stops the member as if its process was killed: the leadership is not transferred. */
+  public void kill() {
+    Termination.closeAll(parts);
+  }
+
   /**
    * Hands its leadership over, stops serving, then closes everything below, in bounded time; data
    * stays.
