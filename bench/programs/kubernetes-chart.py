@@ -35,7 +35,7 @@ def prepare():
 
 def install(stores):
     values = (f'store.replicas={stores},store.resources.limits.memory=1Gi,store.resources.requests.memory=1Gi,'
-              'safeUpdates=false,tlsSecret=tls,clientCertificates=required,zones=true,splitKeys={g,p}') + (',servers=true,clusterKeySecret=key' if servers else '')
+              'safeUpdates=false,tlsSecret=tls,clientCertificates=required,zones=true,splitKeys={g,p}') + (',clusterKeySecret=key' if servers else ',servers=false')
     done = subprocess.run(['helm', 'upgrade', '--install', 'db', chart, '-n', 'quorate', '--set', values], capture_output=True, text=True)
     assert done.returncode == 0 and 'PodSecurity' not in done.stderr, done.stderr
     until(300, f'{stores} stores are ready', lambda: len(pods()) == len(ready_pods()) == PD_PODS + stores)

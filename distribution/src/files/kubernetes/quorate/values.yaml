@@ -8,8 +8,9 @@ imagePullSecrets: []
 clusterDomain: cluster.local
 
 # Runs 'quorate server run' in the pods of the stores, and no pods for placement drivers: the first pd.replicas servers contain them.
-# Of the values of pd, only replicas and extraArgs apply then. Do not change it for an existing cluster.
-servers: false
+# Of the values of pd, only replicas and extraArgs apply then. With false, the placement drivers have pods of their own.
+# Without a value, a new installation runs servers, and an existing one keeps its form.
+servers: null
 
 # With servers: declares that all volumes were restored from snapshots, and accepts the loss of later writes (docs/recovery.md).
 # Set it only while all pods are stopped. Each name acts once, so it may stay. Quote a name such as "2027.10".

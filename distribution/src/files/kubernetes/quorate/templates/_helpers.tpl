@@ -8,9 +8,27 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
+{{/* not empty if the pods of the stores run servers. An installation keeps its form, as its workload or its volumes show it */}}
+{{- define "quorate.servers" -}}
+{{- $name := include "quorate.name" . -}}
+{{- $given := kindIs "bool" .Values.servers -}}
+{{- $live := dict -}}
+{{- if .Release.IsUpgrade }}{{ $live = lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-store") }}{{ end -}}
+{{- if $live -}}
+{{- $runs := eq (first (first $live.spec.template.spec.containers).args) "server" -}}
+{{- if and $given (ne $runs .Values.servers) }}{{ fail (printf "this installation has servers=%v, which an upgrade cannot change: remove the value" $runs) }}{{ end -}}
+{{- if $runs }}true{{ end -}}
+{{- else if $given -}}
+{{- if .Values.servers }}true{{ end -}}
+{{- else if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-pd-0" $name)) -}}
+{{- if and .Release.IsUpgrade (not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-store-0" $name))) }}{{ fail "the form of this installation cannot be read from Kubernetes: set servers to true or false" }}{{ end -}}
+true
+{{- end -}}
+{{- end }}
+
 {{/* not empty if the updater replaces the pods. A smaller cluster survives no stop, so it would wait for ever */}}
 {{- define "quorate.safeUpdates" -}}
-{{- if and .Values.safeUpdates (ge (int .Values.store.replicas) 3) (or (not .Values.servers) (ge (int .Values.pd.replicas) 3)) }}true{{ end -}}
+{{- if and .Values.safeUpdates (ge (int .Values.store.replicas) 3) (or (not (include "quorate.servers" $)) (ge (int .Values.pd.replicas) 3)) }}true{{ end -}}
 {{- end }}
 
 {{/* not empty if the StatefulSet .set exists, and Kubernetes updates its pods. Only an upgrade asks the cluster */}}

@@ -3,10 +3,10 @@
 {{- if not (has (int .Values.pd.replicas) (list 1 3 5)) }}
 {{- fail "pd.replicas must be 1, 3 or 5" }}
 {{- end }}
-{{- if and (.Values.restore).name (not .Values.servers) }}
+{{- if and (.Values.restore).name (not (include "quorate.servers" $)) }}
 {{- fail "restore.name needs servers: separate stores and placement drivers cannot start from snapshots of their volumes" }}
 {{- end }}
-{{- if not .Values.servers }}
+{{- if not (include "quorate.servers" $) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -28,7 +28,7 @@ spec:
       containers:
         - name: store
           args:
-            {{- if .Values.servers }}
+            {{- if include "quorate.servers" $ }}
             {{- include "quorate.server" . | trim | nindent 12 }}
             {{- else }}
             - store

@@ -1,7 +1,7 @@
 {{- if include "quorate.safeUpdates" . }}
 {{- $name := include "quorate.name" . -}}
 {{- $context := dict "root" . "component" "updater" -}}
-{{- $sets := ternary (list (print $name "-store")) (list (print $name "-pd") (print $name "-store")) .Values.servers }}
+{{- $sets := ternary (list (print $name "-store")) (list (print $name "-pd") (print $name "-store")) (not (empty (include "quorate.servers" $))) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -28,7 +28,7 @@ rules:
       {{- range until (int .Values.store.replicas) }}
       - {{ $name }}-store-{{ . }}
       {{- end }}
-      {{- range until (ternary 0 (int .Values.pd.replicas) .Values.servers) }}
+      {{- range until (ternary 0 (int .Values.pd.replicas) (not (empty (include "quorate.servers" $)))) }}
       - {{ $name }}-pd-{{ . }}
       {{- end }}
 ---

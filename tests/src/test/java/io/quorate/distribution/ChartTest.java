@@ -40,6 +40,10 @@ class ChartTest {
     return objects;
   }
 
+  private static TemplateCommand separate() {
+    return CHART.template().set("servers", false);
+  }
+
   private static List<String> arguments(JsonNode workload) {
     List<String> arguments = new ArrayList<>();
     workload
@@ -63,12 +67,20 @@ class ChartTest {
   }
 
   @Test
+  void newInstallationRunsServers() throws Exception {
+    Map<String, JsonNode> objects = render(CHART.template());
+    assertThat(objects).doesNotContainKey("StatefulSet db-pd");
+    assertThat(objects).isEqualTo(render(CHART.template().set("servers", true)));
+    assertThat(arguments(objects.get("StatefulSet db-store"))).startsWith("server", "run");
+  }
+
+  @Test
   void eachNamespaceHasAServiceForItsPort() throws Exception {
     JsonNode service =
-        render(CHART.template().set("namespacePorts.my_shop", 2479)).get("Service db-ns-my-shop");
+        render(separate().set("namespacePorts.my_shop", 2479)).get("Service db-ns-my-shop");
     assertThat(service.at("/spec/ports/0/targetPort").asInt()).isEqualTo(2479);
     assertThat(service.at("/spec/selector"))
-        .isEqualTo(render(CHART.template()).get("Service db").at("/spec/selector"));
+        .isEqualTo(render(separate()).get("Service db").at("/spec/selector"));
   }
 
   @Test
@@ -78,8 +90,8 @@ class ChartTest {
   }
 
   @Test
-  void defaultClusterHasItsWorkloadsServicesAndBudgets() throws Exception {
-    Map<String, JsonNode> objects = render(CHART.template());
+  void separateProcessesHaveTheirWorkloadsServicesAndBudgets() throws Exception {
+    Map<String, JsonNode> objects = render(separate());
     assertThat(objects)
         .containsOnlyKeys(
             "ConfigMap db-pd",
@@ -127,7 +139,7 @@ class ChartTest {
         clientCertificates: user
         store: {extraArgs: [--labels=zone=a]}
         """);
-    Map<String, JsonNode> objects = render(CHART.template().withValuesFile(values));
+    Map<String, JsonNode> objects = render(separate().withValuesFile(values));
     List<String> pd = new ArrayList<>(List.of("pd", "run", "--id=1"));
     pd.addAll(arguments(objects.get("StatefulSet db-pd")));
     assertThat(pd).contains("--split-keys=g,p", "--cluster-key=/etc/quorate/cluster-key/key");
@@ -142,9 +154,8 @@ class ChartTest {
 
   @Test
   void moreStoresRestartNoPod() throws Exception {
-    Map<String, JsonNode> three = render(CHART.template().set("zones", true));
-    Map<String, JsonNode> four =
-        render(CHART.template().set("zones", true).set("store.replicas", 4));
+    Map<String, JsonNode> three = render(separate().set("zones", true));
+    Map<String, JsonNode> four = render(separate().set("zones", true).set("store.replicas", 4));
     for (String workload : List.of("StatefulSet db-pd", "StatefulSet db-store")) {
       assertThat(four.get(workload).at("/spec/template"))
           .isEqualTo(three.get(workload).at("/spec/template"));
@@ -204,7 +215,7 @@ class ChartTest {
     assertAccepted(declared);
     assertThat(arguments(render(CHART.template().set("servers", true)).get("StatefulSet db-store")))
         .noneMatch(argument -> argument.startsWith("--restore"));
-    assertThatThrownBy(() -> CHART.template().set("restore.name", "today").call())
+    assertThatThrownBy(() -> separate().set("restore.name", "today").call())
         .hasMessageContaining("restore.name needs servers");
   }
 
@@ -225,7 +236,7 @@ class ChartTest {
 
   @Test
   void numberOfPlacementDriversIsChecked() {
-    assertThatThrownBy(() -> CHART.template().set("pd.replicas", 2).call())
+    assertThatThrownBy(() -> separate().set("pd.replicas", 2).call())
         .hasMessageContaining("pd.replicas must be 1, 3 or 5");
   }
 }
