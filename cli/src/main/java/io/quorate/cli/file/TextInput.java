@@ -1,15 +1,11 @@
 package io.quorate.cli.file;
 
+import io.quorate.cli.text.TextFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
-import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 
@@ -24,17 +20,13 @@ final class TextInput extends Reader {
 
   private static final int BUFFER_SIZE = 64 << 10;
 
-  private final InputStream in;
-  private final CharsetDecoder decoder;
-  private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_SIZE).flip();
+  private final Reader in;
   private final CharBuffer chars = CharBuffer.allocate(BUFFER_SIZE).flip();
-  private boolean ended;
   private long line = 1;
   private char previous;
 
-  private TextInput(InputStream in, Charset charset) {
+  private TextInput(Reader in) {
     this.in = in;
-    this.decoder = charset.newDecoder();
   }
 
   /** @throws IllegalArgumentException if the first bytes show another kind of file */
@@ -54,11 +46,7 @@ final class TextInput extends Reader {
       throw new IllegalArgumentException(
           "this is UTF-32, or UTF-16 without a byte order mark: save it as UTF-8");
     }
-    if (magic.startsWith("efbbbf")) {
-      in.skipNBytes(3);
-    }
-    boolean wide = magic.startsWith("feff") || magic.startsWith("fffe");
-    return new TextInput(in, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    return new TextInput(TextFiles.reader(in));
   }
 
   private static String magic(InputStream in) throws IOException {
@@ -95,6 +83,12 @@ final class TextInput extends Reader {
       return -1;
     }
     char next = chars.get();
+    if (next == TextFiles.INVALID && !Character.isHighSurrogate(previous)) {
+      throw new InvalidLineException(
+          line,
+          "a byte is not valid UTF-8. If the file is in Windows-1252, save it as UTF-8 or convert it"
+              + " with 'iconv -f windows-1252 -t utf-8'; give binary data in hexadecimal");
+    }
     if (next == '\r' || (next == '\n' && previous != '\r')) {
       line++;
     }
@@ -107,33 +101,20 @@ final class TextInput extends Reader {
     if (length > 0 && peek() < 0) {
       return -1;
     }
-    int count = Math.min(length, chars.remaining());
-    for (int i = 0; i < count; i++) {
-      into[offset + i] = (char) read();
+    int most = Math.min(length, chars.remaining());
+    int count = 0;
+    // The text before an invalid byte is returned first.
+    while (count < most && (count == 0 || peek() != TextFiles.INVALID)) {
+      into[offset + count++] = (char) read();
     }
     return count;
   }
 
   private boolean fill() throws IOException {
     chars.clear();
-    CoderResult result = decoder.decode(bytes, chars, ended);
-    while (chars.position() == 0 && result.isUnderflow() && !ended) {
-      bytes.compact();
-      int count = in.read(bytes.array(), bytes.position(), bytes.remaining());
-      ended = count < 0;
-      bytes.position(bytes.position() + Math.max(0, count)).flip();
-      result = decoder.decode(bytes, chars, ended);
-    }
+    int count = in.read(chars);
     chars.flip();
-    if (!chars.hasRemaining() && result.isError()) {
-      throw new InvalidLineException(
-          line,
-          "the byte 0x" + HexFormat.of().toHexDigits(bytes.get(bytes.position()))
-              + " is not valid " + decoder.charset()
-              + ". If the file is in Windows-1252, save it as UTF-8 or convert it with"
-              + " 'iconv -f windows-1252 -t utf-8'; give binary data in hexadecimal");
-    }
-    return chars.hasRemaining();
+    return count > 0;
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.quorate.cli.text;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,12 +34,15 @@ public record ConfigLine(int number, String name, String text) {
 
   /** Returns the settings of a file in UTF-8, or in UTF-16 with a byte order mark. */
   public static List<ConfigLine> parse(byte[] file) {
-    boolean utf16 = file.length >= 2
-        && ((file[0] == (byte) 0xff && file[1] == (byte) 0xfe)
-            || (file[0] == (byte) 0xfe && file[1] == (byte) 0xff));
-    String all = utf16 ? new String(file, StandardCharsets.UTF_16) : RawText.decode(file);
-    List<String> lines =
-        all.lines().map(line -> line.replaceFirst("^\ufeff", "")).toList();
+    List<String> lines;
+    try {
+      // Files that were concatenated have further byte order marks.
+      lines = TextFiles.reader(new ByteArrayInputStream(file)).readAllLines().stream()
+          .map(line -> line.replaceFirst("^\ufeff", ""))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     List<ConfigLine> settings = new ArrayList<>();
     int next = 0;
     while (next < lines.size()) {

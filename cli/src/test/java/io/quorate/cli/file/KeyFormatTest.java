@@ -159,7 +159,7 @@ class KeyFormatTest {
     isRefused(KeyFormat.CSV, "key,value\na,1\nb,1,5\n", "line 3: expected 2 fields");
     isRefused(KeyFormat.CSV, "key,value\na,\"open\nb,2\n", "line 2: the closing quote is missing");
     isRefused(KeyFormat.CSV, "key,value,encoding\nabc,00,hex\n", "line 2: expected pairs");
-    isRefused(KeyFormat.CSV, "key,value\né,1\n", "line 2: the byte 0xe9 is not valid UTF-8");
+    isRefused(KeyFormat.CSV, "key,value\né,1\n", "line 2: a byte is not valid UTF-8");
     isRefused(KeyFormat.CSV, "a,1\nkey,value\n", "line 1: 'a,1' is above the header");
     isRefused(KeyFormat.CSV, "key,value,,\na,1,5\n", "line 2: expected 4 fields");
     isRefused(KeyFormat.CSV, "key,value,Key\n", "'key' twice");

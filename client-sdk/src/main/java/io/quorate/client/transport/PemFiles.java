@@ -61,8 +61,8 @@ final class PemFiles {
       }
     }
     if (certificates.isEmpty()) {
-      throw new GeneralSecurityException(
-          "no certificate in " + file + ": use a PEM file with BEGIN CERTIFICATE");
+      throw new GeneralSecurityException("no certificate in " + file
+          + ": use a PEM file with BEGIN CERTIFICATE, in ASCII or UTF-8");
     }
     return certificates;
   }
@@ -114,8 +114,8 @@ final class PemFiles {
     Block block = blocks(file, read(file)).stream()
         .filter(each -> each.label().endsWith("PRIVATE KEY"))
         .findFirst()
-        .orElseThrow(() -> new GeneralSecurityException(
-            "no private key in " + file + ": use a PEM file with BEGIN PRIVATE KEY"));
+        .orElseThrow(() -> new GeneralSecurityException("no private key in " + file
+            + ": use a PEM file with BEGIN PRIVATE KEY, in ASCII or UTF-8"));
     if (block.label().startsWith("ENCRYPTED") || block.body().contains("Proc-Type:")) {
       throw new GeneralSecurityException("the key in " + file
           + " is protected by a password: remove it with 'openssl pkey -in FILE -out NEW'");
@@ -158,8 +158,7 @@ final class PemFiles {
   }
 
   private static List<Block> blocks(Path file, byte[] content) throws GeneralSecurityException {
-    // Without the zeros of UTF-16.
-    String text = new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
+    String text = new String(content, StandardCharsets.ISO_8859_1);
     List<Block> blocks = new ArrayList<>();
     Matcher begin = BEGIN.matcher(text);
     while (begin.find()) {

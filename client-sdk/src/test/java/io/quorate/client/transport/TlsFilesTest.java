@@ -71,11 +71,20 @@ class TlsFilesTest {
         Files.readString(sample("ec.key")) + "subject=x\n" + Files.readString(sample("ec.crt"));
     for (byte[] content : List.of(
         both.getBytes(StandardCharsets.UTF_8),
-        ("\ufeff" + both.replace("\n", " \r\n    ")).getBytes(StandardCharsets.UTF_8),
-        both.getBytes(StandardCharsets.UTF_16))) {
+        ("\ufeff" + both.replace("\n", " \r\n    ")).getBytes(StandardCharsets.UTF_8))) {
       Path file = Files.write(directory.resolve("both"), content);
       assertThat(key(new TlsConfig.Identity(file, file))).isEqualTo(key(identity("ec")));
     }
+  }
+
+  @Test
+  void fileInUtf16IsRefusedWithItsCause() throws Exception {
+    Path file = Files.writeString(
+        directory.resolve("both"),
+        Files.readString(sample("ec.key")) + Files.readString(sample("ec.crt")),
+        StandardCharsets.UTF_16);
+    assertThatThrownBy(() -> key(new TlsConfig.Identity(file, file)))
+        .hasMessageContaining("in ASCII or UTF-8");
   }
 
   @Test
