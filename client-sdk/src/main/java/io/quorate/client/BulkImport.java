@@ -174,7 +174,7 @@ public final class BulkImport implements AutoCloseable {
         .getSerializedSize());
     RequestLimits limits;
     try {
-      limits = new InlineClient(client).limits(needed, Optional.empty()).join();
+      limits = new ClientState(client).limits(needed, Optional.empty()).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof QuorateException cause ? cause : e;
     }

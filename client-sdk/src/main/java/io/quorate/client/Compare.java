@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.function.Consumer;
 
 /**
  * A condition of a transaction on one key, or on every key of a range. The version, revisions and
@@ -13,9 +14,16 @@ import io.quorate.model.KeyRange;
  * @param relation required relation of the field to the given number or value
  * @param number expected number, unless the target is the value
  * @param value expected value, if the target is the value
+ * @param created create revision that the key must have too; 0 for any
  */
 @Api
-public record Compare(KeyRange range, Target target, Relation relation, long number, Bytes value) {
+public record Compare(
+    KeyRange range, Target target, Relation relation, long number, Bytes value, long created) {
+  /** Creates a condition on one field. */
+  public Compare(KeyRange range, Target target, Relation relation, long number, Bytes value) {
+    this(range, target, relation, number, value, 0);
+  }
+
   /** The field of a key that is compared. */
   public enum Target {
     VERSION,
@@ -66,6 +74,21 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
 
   /** Returns the same condition for every key of a range. */
   public Compare onEvery(KeyRange keys) {
-    return new Compare(keys, target, relation, number, value);
+    return new Compare(keys, target, relation, number, value, created);
+  }
+
+  /** Returns the same condition, which also fails once the key is deleted and created again. */
+  public Compare createdAt(long revision) {
+    return new Compare(range, target, relation, number, value, revision);
+  }
+
+  /** Passes this condition to the consumer as conditions on one field each. */
+  void split(Consumer<Compare> to) {
+    if (created == 0) {
+      to.accept(this);
+    } else {
+      to.accept(createdAt(0));
+      to.accept(new Compare(range, Target.CREATE_REVISION, Relation.EQUAL, created, Bytes.EMPTY));
+    }
   }
 }

@@ -349,7 +349,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
 
   @Override
   public <R> CompletableFuture<R> execute(Operation<R> operation, RequestOptions options) {
-    return operations.execute(operation, options, RequestContext.UNLIMITED);
+    return operations.execute(operation, options);
   }
 
   @Override
@@ -441,10 +441,6 @@ public final class QuorateClient implements KvClient, AutoCloseable {
 
   UpdateQueue updates() {
     return updates;
-  }
-
-  OperationDispatcher operations() {
-    return operations;
   }
 
   CompletableFuture<Void> compactDirect(long revision) {

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 @Api
 public final class RequestOptions {
   public static final RequestOptions DEFAULT =
-      new RequestOptions(Optional.empty(), Optional.empty(), Priority.NORMAL);
+      new RequestOptions(Optional.empty(), Optional.empty(), Priority.NORMAL, RequestContext.USER);
 
   /** For a thread that waits for the result: an I/O thread wakes it directly. */
   static final RequestOptions INLINE = DEFAULT.withExecutor((WaitingCaller) Runnable::run);
@@ -20,9 +20,14 @@ public final class RequestOptions {
   private final Optional<Duration> timeout;
   private final Optional<Executor> executor;
   private final Priority priority;
+  private final RequestContext context;
 
   private RequestOptions(
-      Optional<Duration> timeout, Optional<Executor> executor, Priority priority) {
+      Optional<Duration> timeout,
+      Optional<Executor> executor,
+      Priority priority,
+      RequestContext context) {
+    this.context = context;
     this.priority = priority;
     this.timeout = timeout;
     this.executor = executor;
@@ -33,11 +38,11 @@ public final class RequestOptions {
    * precedence.
    */
   public RequestOptions withTimeout(Duration whole) {
-    return new RequestOptions(Optional.of(whole), executor, priority);
+    return new RequestOptions(Optional.of(whole), executor, priority, context);
   }
 
   RequestOptions withTimeout(Optional<Duration> whole) {
-    return new RequestOptions(whole, executor, priority);
+    return new RequestOptions(whole, executor, priority, context);
   }
 
   /**
@@ -45,11 +50,24 @@ public final class RequestOptions {
    * client's callback threads run the tasks that it rejects or would run on the calling thread.
    */
   public RequestOptions withExecutor(Executor callbacks) {
-    return new RequestOptions(timeout, Optional.of(callbacks), priority);
+    return new RequestOptions(timeout, Optional.of(callbacks), priority, context.inlined());
   }
 
   RequestOptions withPriority(Priority ofPages) {
-    return new RequestOptions(timeout, executor, ofPages);
+    return new RequestOptions(timeout, executor, ofPages, context);
+  }
+
+  RequestOptions withContext(RequestContext caller) {
+    return new RequestOptions(timeout, executor, priority, caller);
+  }
+
+  /**
+   * Returns the context of the caller.
+   *
+   * @hidden
+   */
+  public RequestContext context() {
+    return context;
   }
 
   /**

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 @Api
 public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failure) {
   public Txn {
-    compares = OwnerCondition.expand(compares);
+    compares = compares.stream().mapMulti(Compare::split).toList();
     success = List.copyOf(success);
     failure = List.copyOf(failure);
   }

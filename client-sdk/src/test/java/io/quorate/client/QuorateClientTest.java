@@ -75,18 +75,11 @@ class QuorateClientTest {
   @Test
   void theRequestOfACallerThatHasLeftIsNotSentAgain() {
     SimStore store = cluster.leaderOf("a");
-    RequestContext untilTheFirstAttempt = new RequestContext() {
-      @Override
-      public void add(long bytes) {}
-
-      @Override
-      public boolean isOver() {
-        return !store.seen().isEmpty();
-      }
-    };
+    RequestContext untilTheFirstAttempt = new RequestContext(
+        true, ReadMemory.UNLIMITED, () -> !store.seen().isEmpty(), "", Authorization.NONE);
     store.fault(request -> SimStore.Outcome.BUSY);
-    assertThat(new InlineClient(client)
-            .put(key("a"), key("1"), PutOptions.DEFAULT, untilTheFirstAttempt))
+    assertThat(client.execute(
+            new TxnOp.Put(key("a"), key("1"), PutOptions.DEFAULT), untilTheFirstAttempt.options()))
         .failsWithin(Duration.ofSeconds(30))
         .withThrowableThat()
         .withMessageContaining("the caller has left");

@@ -186,7 +186,8 @@ final class Servers implements Nodes {
         own.peer().toString(),
         IntStream.rangeClosed(1, founders)
             .boxed()
-            .collect(Collectors.toMap(Integer::longValue, id -> addresses(id).peer().toString())),
+            .collect(
+                Collectors.toMap(Integer::longValue, id -> addresses(id).peer().toString())),
         ClusterSettings.DEFAULT_TOKEN,
         List.of(),
         /* existing= */ false,

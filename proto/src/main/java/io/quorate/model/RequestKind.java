@@ -11,35 +11,35 @@ import io.quorate.proto.Request;
  */
 @Internal
 public enum RequestKind {
-  GET(Priority.FOREGROUND, Path.READ),
-  RANGE(Priority.FOREGROUND, Path.READ),
-  KEY_TIME_TO_LIVE(Priority.FOREGROUND, Path.LEASE_QUERY),
-  PUT(Priority.FOREGROUND, Path.WRITE),
-  UPDATE(Priority.FOREGROUND, Path.WRITE),
-  APPEND(Priority.FOREGROUND, Path.WRITE),
-  DELETE_RANGE(Priority.FOREGROUND, Path.WRITE),
-  TXN(Priority.FOREGROUND, Path.WRITE),
-  RESTORE(Priority.BACKGROUND, Path.WRITE),
-  IMPORT_KEYS(Priority.BACKGROUND, Path.WRITE),
-  LEASE_GRANT(Priority.FOREGROUND, Path.WRITE),
-  LEASE_REVOKE(Priority.URGENT, Path.WRITE),
-  LEASE_REGISTER(Priority.URGENT, Path.WRITE),
-  LEASE_STRIP(Priority.URGENT, Path.WRITE),
-  LEASE_KEEP_ALIVE(Priority.URGENT, Path.LEASE_QUERY),
-  LEASE_TIME_TO_LIVE(Priority.URGENT, Path.LEASE_QUERY),
-  LEASE_LIST(Priority.URGENT, Path.LEASE_QUERY),
-  LEASE_KEYS(Priority.URGENT, Path.LEASE_QUERY),
-  PREWRITE(Priority.FOREGROUND, Path.WRITE),
-  COMMIT(Priority.URGENT, Path.WRITE),
-  ROLLBACK(Priority.URGENT, Path.WRITE),
-  RESOLVE_LOCKS(Priority.URGENT, Path.WRITE),
-  FORGET_TXN(Priority.URGENT, Path.WRITE),
-  CHECK_TXN(Priority.URGENT, Path.TXN_QUERY),
-  TXN_HEARTBEAT(Priority.URGENT, Path.TXN_QUERY),
-  SCAN_LOCKS(Priority.URGENT, Path.TXN_QUERY),
-  LOCK_WAIT(Priority.URGENT, Path.TXN_QUERY),
+  GET(Priority.FOREGROUND, Path.READ, "get"),
+  RANGE(Priority.FOREGROUND, Path.READ, "range"),
+  KEY_TIME_TO_LIVE(Priority.FOREGROUND, Path.LEASE_QUERY, "get"),
+  PUT(Priority.FOREGROUND, Path.WRITE, "put"),
+  UPDATE(Priority.FOREGROUND, Path.WRITE, "update"),
+  APPEND(Priority.FOREGROUND, Path.WRITE, "append"),
+  DELETE_RANGE(Priority.FOREGROUND, Path.WRITE, "delete"),
+  TXN(Priority.FOREGROUND, Path.WRITE, "txn"),
+  RESTORE(Priority.BACKGROUND, Path.WRITE, "restore"),
+  IMPORT_KEYS(Priority.BACKGROUND, Path.WRITE, "import"),
+  LEASE_GRANT(Priority.FOREGROUND, Path.WRITE, "lease"),
+  LEASE_REVOKE(Priority.URGENT, Path.WRITE, "lease"),
+  LEASE_REGISTER(Priority.URGENT, Path.WRITE, "lease"),
+  LEASE_STRIP(Priority.URGENT, Path.WRITE, "lease"),
+  LEASE_KEEP_ALIVE(Priority.URGENT, Path.LEASE_QUERY, "lease"),
+  LEASE_TIME_TO_LIVE(Priority.URGENT, Path.LEASE_QUERY, "lease"),
+  LEASE_LIST(Priority.URGENT, Path.LEASE_QUERY, "lease"),
+  LEASE_KEYS(Priority.URGENT, Path.LEASE_QUERY, "lease"),
+  PREWRITE(Priority.FOREGROUND, Path.WRITE, "prewrite"),
+  COMMIT(Priority.URGENT, Path.WRITE, "commit"),
+  ROLLBACK(Priority.URGENT, Path.WRITE, "rollback"),
+  RESOLVE_LOCKS(Priority.URGENT, Path.WRITE, "locks"),
+  FORGET_TXN(Priority.URGENT, Path.WRITE, "locks"),
+  CHECK_TXN(Priority.URGENT, Path.TXN_QUERY, "locks"),
+  TXN_HEARTBEAT(Priority.URGENT, Path.TXN_QUERY, "locks"),
+  SCAN_LOCKS(Priority.URGENT, Path.TXN_QUERY, "locks"),
+  LOCK_WAIT(Priority.URGENT, Path.TXN_QUERY, "locks"),
   /** A request of a newer version. It is refused. */
-  UNKNOWN(Priority.FOREGROUND, Path.READ);
+  UNKNOWN(Priority.FOREGROUND, Path.READ, "get");
 
   /** What a request waits for under load. */
   public enum Priority {
@@ -65,8 +65,10 @@ public enum RequestKind {
 
   private final Priority priority;
   private final Path path;
+  private final String tag;
 
-  RequestKind(Priority priority, Path path) {
+  RequestKind(Priority priority, Path path, String tag) {
+    this.tag = tag;
     this.priority = priority;
     this.path = path;
   }
@@ -106,6 +108,11 @@ public enum RequestKind {
 
   public Path path() {
     return path;
+  }
+
+  /** Returns the name of the request in the metrics and spans of a client. */
+  public String tag() {
+    return tag;
   }
 
   /** Returns whether the request passes all queues and rates. */

@@ -115,11 +115,7 @@ public final class ServerDirectory implements AutoCloseable {
     if (changed.equals(identity)) {
       return;
     }
-    try {
-      own.writeIdentity(changed.encode().getBytes(UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    own.writeIdentity(changed.encode().getBytes(UTF_8));
     identity = changed;
   }
 

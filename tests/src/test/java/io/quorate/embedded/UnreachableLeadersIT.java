@@ -3,7 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.client.InlineClient;
+import io.quorate.client.ClientState;
 import io.quorate.client.relay.PathSelector;
 import io.quorate.client.route.UnreachableLeaders;
 import io.quorate.client.store.StoreLink;
@@ -21,7 +21,7 @@ class UnreachableLeadersIT {
   void aStoreAtTheAddressOfAReplacedOneIsReachable() {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start()) {
       cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("value"));
-      UnreachableLeaders leaders = new InlineClient(cluster.client()).unreachableLeaders();
+      UnreachableLeaders leaders = new ClientState(cluster.client()).unreachableLeaders();
       PathSelector paths = leaders.channels().paths().orElseThrow();
       String address = cluster.storeAddress(1);
 

@@ -1,13 +1,12 @@
 package io.quorate.cli.local;
 
-import io.quorate.client.transport.Endpoint;
-import java.util.List;
 import io.quorate.auth.ClusterKey;
 import io.quorate.cli.server.MemoryOptions;
 import io.quorate.cli.server.OwnerLock;
 import io.quorate.cli.server.ProcessLoop;
 import io.quorate.cli.server.ProcessMemory;
 import io.quorate.cli.server.ProcessMeters;
+import io.quorate.client.transport.Endpoint;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.PortPlan;
 import io.quorate.file.Directories;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -1,6 +1,5 @@
 package io.quorate.cli.server;
 
-import io.quorate.placement.node.member.FoundingGuard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -10,6 +9,7 @@ import io.quorate.gateway.http.Protocols;
 import io.quorate.health.HealthQuestion;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.server.ClusterSettings;
 import io.quorate.server.ServerConfig;
 import io.quorate.server.ServerDirectory;

@@ -6,12 +6,12 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.ComposedOperation;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.kv.Restoring;
 import io.quorate.client.kv.SmallBatches;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.ImportRequest;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.RefusalCode;
@@ -161,7 +161,7 @@ public final class ImportSender {
     long deadline = regions.deadlineNanos(Optional.empty());
     return regions.execute(
         new ComposedOperation<>(
-            OpKind.IMPORT,
+            RequestKind.IMPORT_KEYS,
             span.start(),
             span,
             /* writes= */ true,
@@ -170,7 +170,6 @@ public final class ImportSender {
             request -> request.setImportKeys(batch),
             Response.BodyCase.IMPORT_KEYS,
             response -> true),
-        deadline,
-        /* direct= */ true);
+        deadline);
   }
 }

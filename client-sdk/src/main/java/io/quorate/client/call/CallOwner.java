@@ -4,6 +4,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.store.Deliveries;
 import io.quorate.model.Bytes;
+import io.quorate.model.RequestKind;
 import io.quorate.model.StoreId;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -30,7 +31,7 @@ interface CallOwner {
   void reauthorize(RegionCall<?> call, CompletableFuture<Void> permitted);
 
   /** Records the end of a call. */
-  void finished(OpKind kind, long startNanos, @Nullable QuorateException error);
+  void finished(RequestKind kind, long startNanos, @Nullable QuorateException error);
 
   /** Returns the newest revision that was passed to {@link #observeRevision}. */
   long newestRevision();

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.client.QuorateException;
 import io.quorate.client.retry.Decision;
+import io.quorate.model.RequestKind;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientMetrics {
   private final boolean enabled;
-  private final Map<OpKind, Timer> done = new EnumMap<>(OpKind.class);
-  private final Map<OpKind, Timer> failed = new EnumMap<>(OpKind.class);
+  private final Map<RequestKind, Timer> done = new EnumMap<>(RequestKind.class);
+  private final Map<RequestKind, Timer> failed = new EnumMap<>(RequestKind.class);
   private final @Nullable Counter retries;
   private final @Nullable Counter writeRetries;
 
@@ -33,7 +34,7 @@ public final class ClientMetrics {
       return;
     }
     MeterRegistry meters = registry.get();
-    for (OpKind kind : OpKind.values()) {
+    for (RequestKind kind : RequestKind.values()) {
       done.put(kind, timer(meters, kind, "done"));
       failed.put(kind, timer(meters, kind, "failed"));
     }
@@ -42,11 +43,11 @@ public final class ClientMetrics {
     lookups = meters.counter("quorate.client.route.lookups");
   }
 
-  private static Timer timer(MeterRegistry meters, OpKind kind, String outcome) {
+  private static Timer timer(MeterRegistry meters, RequestKind kind, String outcome) {
     return meters.timer("quorate.client.requests", "op", kind.tag(), "outcome", outcome);
   }
 
-  void finished(OpKind kind, long startNanos, @Nullable QuorateException error) {
+  void finished(RequestKind kind, long startNanos, @Nullable QuorateException error) {
     Timer timer = enabled ? (error == null ? done : failed).get(kind) : null;
     if (timer != null) {
       timer.record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);

@@ -5,6 +5,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestKind;
 import io.quorate.model.RequestLimits;
 import io.quorate.proto.RefusalCode;
 import java.util.Optional;
@@ -89,7 +90,8 @@ public final class ClusterLimits {
     if (operation instanceof RegionOperation.Delete delete) {
       return Protocol.countedBytes(delete.body());
     }
-    return operation.kind() == OpKind.GET || operation.kind() == OpKind.RANGE
+    return operation.kind().path() == RequestKind.Path.READ
+            || operation.kind() == RequestKind.KEY_TIME_TO_LIVE
         ? 0
         : operation.sizeBytes();
   }

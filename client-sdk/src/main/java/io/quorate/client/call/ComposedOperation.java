@@ -2,6 +2,7 @@ package io.quorate.client.call;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import java.util.function.Consumer;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A region operation that is assembled from its parts.
  *
- * @param kind kind of the operation in metrics
+ * @param kind of the request
  * @param key key that selects the region
  * @param span range of all keys involved; null if {@code key} is the only one
  * @param writes whether the operation is not idempotent
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param reading extracts the result from the response
  */
 public record ComposedOperation<T>(
-    OpKind kind,
+    RequestKind kind,
     Bytes key,
     @Nullable KeyRange span,
     boolean writes,

@@ -2,6 +2,7 @@ package io.quorate.client.call;
 
 import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 
@@ -12,8 +13,8 @@ import io.quorate.proto.Response;
  */
 public record DelegatedTxn(RegionOperation.Commit txn) implements RegionOperation<TxnResult> {
   @Override
-  public OpKind kind() {
-    return OpKind.TXN;
+  public RequestKind kind() {
+    return RequestKind.TXN;
   }
 
   @Override

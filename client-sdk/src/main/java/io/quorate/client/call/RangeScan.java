@@ -4,6 +4,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.ReadMemory;
 import io.quorate.client.RefusedException;
 import io.quorate.client.RequestContext;
 import io.quorate.client.SortOrder;
@@ -57,7 +58,7 @@ public final class RangeScan {
   private final long deadlineNanos;
   private final int parallelism;
   private final boolean respectsLocks;
-  private final RequestContext memory;
+  private final RequestContext context;
 
   /** Greatest compacted revision that a region has named. */
   private final AtomicLong compacted = new AtomicLong();
@@ -66,7 +67,7 @@ public final class RangeScan {
    * Creates a scan.
    *
    * @param respectsLocks whether to resolve or wait for locks; otherwise the read fails on them
-   * @param memory receives the size of each part
+   * @param context receives the size of each part
    */
   public RangeScan(
       RegionClient regions,
@@ -76,7 +77,7 @@ public final class RangeScan {
       long deadlineNanos,
       int parallelism,
       boolean respectsLocks,
-      RequestContext memory) {
+      RequestContext context) {
     this.regions = regions;
     this.oracle = oracle;
     this.range = range;
@@ -84,7 +85,7 @@ public final class RangeScan {
     this.deadlineNanos = deadlineNanos;
     this.parallelism = parallelism;
     this.respectsLocks = respectsLocks;
-    this.memory = memory;
+    this.context = context;
   }
 
   /**
@@ -252,7 +253,7 @@ public final class RangeScan {
       return early == null
           ? fetch(part, at.withLimit(keys))
           : early.thenCompose(first -> !first.more() || first.kvs().size() >= keys
-              ? CompletableFuture.completedFuture(memory.count(first))
+              ? CompletableFuture.completedFuture(context.memory().count(first))
               : fetch(part, at.withLimit(keys)));
     }
   }
@@ -299,7 +300,7 @@ public final class RangeScan {
 
   private CompletableFuture<RangeResult> page(KeyRange part, RangeOptions how) {
     RangeRequest.Builder request = Messages.page(part, how);
-    if (!memory.equals(RequestContext.UNLIMITED)) {
+    if (!context.memory().equals(ReadMemory.UNLIMITED)) {
       // Many small keys need much more heap than their bytes. Small pages let the caller count them
       // in time.
       request.setPageBytes(COUNTED_PAGE_BYTES);
@@ -308,7 +309,7 @@ public final class RangeScan {
       if (failure != null) {
         throw Futures.wrapped(failure);
       }
-      return memory.count(page);
+      return context.memory().count(page);
     });
   }
 
@@ -316,8 +317,7 @@ public final class RangeScan {
     return regions.execute(
         new RegionOperation.RangePart(part, request.build(), respectsLocks),
         deadlineNanos,
-        /* direct= */ true,
-        memory);
+        context.inlined());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
@@ -48,7 +49,6 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   private final long startNanos;
   private final long deadlineNanos;
   private final long sequence;
-  private final boolean direct;
   private final boolean hasIdempotencyKey;
   private final RequestContext caller;
 
@@ -78,8 +78,6 @@ final class RegionCall<T> extends StoreCall implements Runnable {
    * @param sequence sequence number of a write; 0 for a read
    * @param hasIdempotencyKey whether the region receives an idempotency key, so that it recognizes
    *     a retried write
-   * @param direct whether an I/O thread may complete the future, because a blocked thread or the
-   *     client's own code waits for it
    */
   RegionCall(
       CallOwner client,
@@ -88,7 +86,6 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       long deadlineNanos,
       long sequence,
       boolean hasIdempotencyKey,
-      boolean direct,
       RequestContext caller) {
     this.client = client;
     this.operation = operation;
@@ -96,7 +93,6 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     this.deadlineNanos = deadlineNanos;
     this.sequence = sequence;
     this.hasIdempotencyKey = hasIdempotencyKey;
-    this.direct = direct;
     this.caller = caller;
   }
 
@@ -116,7 +112,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected boolean isGet() {
-    return operation.kind() == OpKind.GET
+    return operation.kind() == RequestKind.GET
+        || operation.kind() == RequestKind.KEY_TIME_TO_LIVE
         || (operation instanceof RegionOperation.RangePart part && part.span().isSingle());
   }
 
@@ -140,27 +137,17 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected boolean isUrgent() {
-    return switch (operation.kind()) {
-      case COMMIT, ROLLBACK, LOCKS -> true;
-      case LEASE -> !isLeaseGrant();
-      case GET, PUT, UPDATE, APPEND, DELETE, RANGE, TXN, RESTORE, IMPORT, PREWRITE -> false;
-    };
+    return operation.kind().isUrgent();
   }
 
   @Override
   protected boolean isAbandoned() {
-    return caller.isOver();
+    return caller.callerLeft().getAsBoolean();
   }
 
   @Override
   protected String flow() {
     return caller.flow();
-  }
-
-  private boolean isLeaseGrant() {
-    Request.Builder request = Request.newBuilder();
-    operation.fill(request);
-    return request.hasLeaseGrant();
   }
 
   /** Returns whether a retry after the failure adds to the load of a store that cannot keep up. */
@@ -172,8 +159,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected boolean isPut() {
-    OpKind kind = operation.kind();
-    return kind == OpKind.PUT || kind == OpKind.UPDATE || kind == OpKind.APPEND;
+    RequestKind kind = operation.kind();
+    return kind == RequestKind.PUT || kind == RequestKind.UPDATE || kind == RequestKind.APPEND;
   }
 
   RegionOperation<T> operation() {
@@ -423,7 +410,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   private void finish(Deliveries deliveries) {
     client.finished(operation.kind(), startNanos, error);
-    if (direct) {
+    if (caller.inline()) {
       run();
     } else {
       deliveries.add(this);

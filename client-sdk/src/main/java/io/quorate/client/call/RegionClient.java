@@ -25,6 +25,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
+import io.quorate.model.RequestKind;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.TxnValidation;
@@ -127,19 +128,14 @@ public final class RegionClient implements CallOwner {
         + timeout.map(Timeouts::limited).orElse(config.requestTimeout()).toNanos();
   }
 
-  /**
-   * Starts an operation.
-   *
-   * @param direct whether an I/O thread may complete the future
-   */
-  public <T> CompletableFuture<T> execute(
-      RegionOperation<T> operation, long deadlineNanos, boolean direct) {
-    return execute(operation, deadlineNanos, direct, RequestContext.UNLIMITED);
+  /** Starts an operation for code that never blocks. */
+  public <T> CompletableFuture<T> execute(RegionOperation<T> operation, long deadlineNanos) {
+    return execute(operation, deadlineNanos, RequestContext.INLINE);
   }
 
-  /** Same, for a caller that may leave before the deadline. */
+  /** Starts an operation for a caller. */
   public <T> CompletableFuture<T> execute(
-      RegionOperation<T> operation, long deadlineNanos, boolean direct, RequestContext caller) {
+      RegionOperation<T> operation, long deadlineNanos, RequestContext caller) {
     RegionCall<T> call = new RegionCall<>(
         this,
         operation,
@@ -147,7 +143,6 @@ public final class RegionClient implements CallOwner {
         deadlineNanos,
         operation.writes() ? sequence.incrementAndGet() : 0,
         operation.hasIdempotencyKey() && config.retriesWrites(),
-        direct,
         caller);
     if (!config.tracer().equals(RequestTracer.NONE)) {
       call.trace(config.tracer());
@@ -370,7 +365,7 @@ public final class RegionClient implements CallOwner {
   }
 
   @Override
-  public void finished(OpKind kind, long startNanos, @Nullable QuorateException error) {
+  public void finished(RequestKind kind, long startNanos, @Nullable QuorateException error) {
     metrics.finished(kind, startNanos, error);
   }
 

@@ -15,6 +15,7 @@ import io.quorate.client.wire.Messages;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestKind;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.AppendRequest;
 import io.quorate.proto.DeleteRangeRequest;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> type of the result
  */
 public interface RegionOperation<T> {
-  OpKind kind();
+  RequestKind kind();
 
   /** Returns the key that selects the region. */
   Bytes key();
@@ -134,8 +135,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public OpKind kind() {
-      return OpKind.GET;
+    public RequestKind kind() {
+      return RequestKind.GET;
     }
 
     @Override
@@ -183,8 +184,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public OpKind kind() {
-      return OpKind.GET;
+    public RequestKind kind() {
+      return RequestKind.GET;
     }
 
     @Override
@@ -225,8 +226,8 @@ public interface RegionOperation<T> {
   /** Puts one key. */
   record Put(Bytes key, PutRequest body) implements OfMessage<PutResult> {
     @Override
-    public OpKind kind() {
-      return OpKind.PUT;
+    public RequestKind kind() {
+      return RequestKind.PUT;
     }
 
     @Override
@@ -253,8 +254,8 @@ public interface RegionOperation<T> {
   /** Changes the number at one key. */
   record Update(Bytes key, UpdateRequest body) implements OfMessage<NumberResult> {
     @Override
-    public OpKind kind() {
-      return OpKind.UPDATE;
+    public RequestKind kind() {
+      return RequestKind.UPDATE;
     }
 
     @Override
@@ -289,8 +290,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public OpKind kind() {
-      return OpKind.APPEND;
+    public RequestKind kind() {
+      return RequestKind.APPEND;
     }
 
     @Override
@@ -338,8 +339,8 @@ public interface RegionOperation<T> {
   record Delete(KeyRange span, DeleteRangeRequest body, long maxResultBytes)
       implements OfSpan<DeleteResult> {
     @Override
-    public OpKind kind() {
-      return OpKind.DELETE;
+    public RequestKind kind() {
+      return RequestKind.DELETE_RANGE;
     }
 
     @Override
@@ -376,8 +377,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public OpKind kind() {
-      return OpKind.RANGE;
+    public RequestKind kind() {
+      return RequestKind.RANGE;
     }
 
     @Override
@@ -417,8 +418,8 @@ public interface RegionOperation<T> {
   /** Restores keys from a backup in one region. Idempotent. */
   record Restore(KeyRange span, RestoreRequest body) implements OfSpan<Boolean> {
     @Override
-    public OpKind kind() {
-      return OpKind.RESTORE;
+    public RequestKind kind() {
+      return RequestKind.RESTORE;
     }
 
     @Override
@@ -470,8 +471,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public OpKind kind() {
-      return OpKind.TXN;
+    public RequestKind kind() {
+      return RequestKind.TXN;
     }
 
     @Override

@@ -112,16 +112,13 @@ final class BulkPut {
       Bytes key = chunk.firstKey();
       Bytes value = chunk.values().iterator().next();
       return regions.execute(
-          new RegionOperation.Put(key, Messages.put(key, value, options)),
-          deadlineNanos,
-          /* direct= */ true);
+          new RegionOperation.Put(key, Messages.put(key, value, options)), deadlineNanos);
     }
     List<TxnOp> puts = new ArrayList<>(chunk.size());
     chunk.forEach((key, value) -> puts.add(TxnOp.put(key, value, options)));
     return regions.execute(
         RegionOperation.Commit.of(new Txn(List.of(), puts, List.of()), /* maxResultBytes= */ 0),
-        deadlineNanos,
-        /* direct= */ true);
+        deadlineNanos);
   }
 
   private void onResult(

@@ -61,49 +61,28 @@ public record KeyPrefix(Bytes prefix) {
   }
 
   private Operation<?> addToAny(OperationProperties operation) {
-    return switch (operation.kind()) {
-      case GET -> new Operation.Get(add(((Operation.Get) operation).key()));
-      case GET_ALL ->
-        new Operation.GetAll(
-            ((Operation.GetAll) operation).keys().stream().map(this::add).toList());
-      case TIME_TO_LIVE -> new Operation.TimeToLive(add(((Operation.TimeToLive) operation).key()));
-      case RANGE -> {
-        TxnOp.Range read = (TxnOp.Range) operation;
-        yield new TxnOp.Range(add(read.range()), read.options());
-      }
-      case PAGE -> {
-        Operation.Page page = (Operation.Page) operation;
-        yield new Operation.Page(add(page.range()), page.options());
-      }
-      case REVISION -> (Operation.Revision) operation;
-      case PUT -> {
-        TxnOp.Put put = (TxnOp.Put) operation;
-        yield new TxnOp.Put(add(put.key()), put.value(), put.options());
-      }
-      case PUT_ALL -> {
-        Operation.PutAll put = (Operation.PutAll) operation;
+    return switch (operation) {
+      case Operation.Get get -> new Operation.Get(add(get.key()));
+      case TxnOp.Put put -> new TxnOp.Put(add(put.key()), put.value(), put.options());
+      case Operation.GetAll get ->
+        new Operation.GetAll(get.keys().stream().map(this::add).toList());
+      case Operation.TimeToLive query -> new Operation.TimeToLive(add(query.key()));
+      case TxnOp.Range read -> new TxnOp.Range(add(read.range()), read.options());
+      case Operation.Page page -> new Operation.Page(add(page.range()), page.options());
+      case Operation.Revision revision -> revision;
+      case Operation.PutAll put -> {
         Map<Bytes, Bytes> values = new HashMap<>();
         put.values().forEach((key, value) -> values.put(add(key), value));
         yield new Operation.PutAll(values, put.options());
       }
-      case UPDATE -> {
-        TxnOp.Update update = (TxnOp.Update) operation;
-        yield new TxnOp.Update(add(update.key()), update.change());
-      }
-      case TIMED_UPDATE -> {
-        Operation.TimedUpdate update = (Operation.TimedUpdate) operation;
-        yield new Operation.TimedUpdate(add(update.key()), update.change(), update.options());
-      }
-      case APPEND -> {
-        TxnOp.Append append = (TxnOp.Append) operation;
-        yield new TxnOp.Append(prefix.concat(append.prefix()), append.value(), append.ttlMillis());
-      }
-      case DELETE -> {
-        TxnOp.Delete delete = (TxnOp.Delete) operation;
-        yield new TxnOp.Delete(add(delete.range()), delete.options());
-      }
-      case TXN -> new TxnOp.Nested(add(((TxnOp.Nested) operation).txn()));
-      case TRANSACT -> addToFunction((Operation.Transact<?>) operation);
+      case TxnOp.Update update -> new TxnOp.Update(add(update.key()), update.change());
+      case Operation.TimedUpdate update ->
+        new Operation.TimedUpdate(add(update.key()), update.change(), update.options());
+      case TxnOp.Append append ->
+        new TxnOp.Append(prefix.concat(append.prefix()), append.value(), append.ttlMillis());
+      case TxnOp.Delete delete -> new TxnOp.Delete(add(delete.range()), delete.options());
+      case TxnOp.Nested nested -> new TxnOp.Nested(add(nested.txn()));
+      case Operation.Transact<?> function -> addToFunction(function);
     };
   }
 

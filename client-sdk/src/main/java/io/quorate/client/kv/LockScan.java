@@ -3,11 +3,11 @@ package io.quorate.client.kv;
 import io.quorate.client.RefusedException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.ComposedOperation;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
@@ -44,7 +44,7 @@ public record LockScan(RegionClient regions, long deadlineNanos) {
     return regions
         .execute(
             new ComposedOperation<>(
-                OpKind.LOCKS,
+                RequestKind.SCAN_LOCKS,
                 range.start(),
                 range,
                 /* writes= */ false,
@@ -53,8 +53,7 @@ public record LockScan(RegionClient regions, long deadlineNanos) {
                 request -> request.setScanLocks(body),
                 Response.BodyCase.SCAN_LOCKS,
                 Response::getScanLocks),
-            deadlineNanos,
-            /* direct= */ true)
+            deadlineNanos)
         .thenApply(
             response -> response.getLocksList().stream().map(ForeignLock::of).toList())
         .exceptionallyCompose(

@@ -27,7 +27,6 @@ import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.DelegatedTxn;
 import io.quorate.client.call.OneRegionFirst;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.Priority;
 import io.quorate.client.call.RangeScan;
 import io.quorate.client.call.RegionClient;
@@ -42,6 +41,7 @@ import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.GetRequest;
@@ -91,14 +91,9 @@ public final class OperationDispatcher {
     this.config = config;
   }
 
-  /**
-   * Starts an operation.
-   *
-   * @param memory receives the size of what is read over several regions
-   */
-  public <R> CompletableFuture<R> execute(
-      Operation<R> operation, RequestOptions options, RequestContext memory) {
-    CompletableFuture<R> result = new Execution(options, memory).start(operation);
+  /** Starts an operation. */
+  public <R> CompletableFuture<R> execute(Operation<R> operation, RequestOptions options) {
+    CompletableFuture<R> result = new Execution(options).start(operation);
     return options.executor().isPresent()
         ? Futures.publish(
             result, callbacks.preferring(options.executor().get()), CallResults::unwrap)
@@ -106,43 +101,41 @@ public final class OperationDispatcher {
   }
 
   /**
-   * One operation in progress. Its future completes on a callback thread, unless the request has an
-   * executor.
+   * One operation in progress. Its future completes on a callback thread, unless its context is
+   * inline.
    */
   private final class Execution {
     private final RequestOptions request;
-    private final RequestContext memory;
-    private final boolean direct;
+    private final RequestContext context;
 
-    Execution(RequestOptions request, RequestContext memory) {
+    Execution(RequestOptions request) {
       this.request = request;
-      this.memory = memory;
-      this.direct = request.executor().isPresent();
+      this.context = request.context();
     }
 
-    @SuppressWarnings("unchecked") // Each kind has one class, which fixes R.
+    @SuppressWarnings("unchecked") // Each class fixes R.
     <R> CompletableFuture<R> start(Operation<R> operation) {
-      CompletableFuture<?> result = switch (operation.kind()) {
-        case GET -> get((Operation.Get) operation);
-        case GET_ALL -> published(getAll((Operation.GetAll) operation));
-        case TIME_TO_LIVE -> published(timeToLive(((Operation.TimeToLive) operation).key()));
-        case RANGE -> published(range((TxnOp.Range) operation));
-        case PAGE -> published(page((Operation.Page) operation));
-        case REVISION -> published(txnCalls.current(deadline()));
-        case PUT -> put((TxnOp.Put) operation);
-        case PUT_ALL -> published(putAll((Operation.PutAll) operation));
-        case UPDATE -> update((TxnOp.Update) operation);
-        case TIMED_UPDATE -> update((Operation.TimedUpdate) operation);
-        case APPEND -> append((TxnOp.Append) operation);
-        case DELETE -> delete((TxnOp.Delete) operation);
-        case TXN -> commit(((TxnOp.Nested) operation).txn());
-        case TRANSACT -> published(transact((Operation.Transact<?>) operation));
+      CompletableFuture<?> result = switch ((Operation<?>) operation) {
+        case Operation.Get get -> get(get);
+        case TxnOp.Put put -> put(put);
+        case Operation.GetAll get -> published(getAll(get));
+        case Operation.TimeToLive query -> published(timeToLive(query.key()));
+        case TxnOp.Range read -> published(range(read));
+        case Operation.Page page -> published(page(page));
+        case Operation.Revision _ -> published(txnCalls.current(deadline()));
+        case Operation.PutAll put -> published(putAll(put));
+        case TxnOp.Update update -> update(update);
+        case Operation.TimedUpdate update -> update(update);
+        case TxnOp.Append append -> append(append);
+        case TxnOp.Delete delete -> delete(delete);
+        case TxnOp.Nested nested -> commit(nested.txn());
+        case Operation.Transact<?> function -> published(transact(function));
       };
       return (CompletableFuture<R>) result;
     }
 
     private <T> CompletableFuture<T> published(CompletableFuture<T> result) {
-      return direct ? result : callbacks.publish(result);
+      return context.inline() ? result : callbacks.publish(result);
     }
 
     private Duration timeout(Optional<Duration> own) {
@@ -160,7 +153,7 @@ public final class OperationDispatcher {
     private CompletableFuture<Optional<KeyValue>> get(Operation.Get get) {
       return get.key().isEmpty()
           ? keyMissing()
-          : regions.execute(RegionOperation.Get.of(get.key()), deadline(), direct);
+          : regions.execute(RegionOperation.Get.of(get.key()), deadline(), context);
     }
 
     private CompletableFuture<Map<Bytes, KeyValue>> getAll(Operation.GetAll get) {
@@ -173,7 +166,7 @@ public final class OperationDispatcher {
         return ParallelReads.of(
             get.keys(),
             key -> txnCalls
-                .range(KeyRange.single(key), options, /* yields= */ false, deadlineNanos, memory)
+                .range(KeyRange.single(key), options, /* yields= */ false, deadlineNanos, context)
                 .thenApply(found -> found.kvs().stream().findFirst()));
       });
     }
@@ -187,10 +180,10 @@ public final class OperationDispatcher {
       }
       long deadlineNanos = deadline();
       return regions
-          .execute(RegionOperation.Get.of(key), deadlineNanos, /* direct= */ true)
+          .execute(RegionOperation.Get.of(key), deadlineNanos)
           .thenCompose(found -> found.filter(kv -> kv.ttlMillis() > 0).isEmpty()
               ? CompletableFuture.completedFuture(Optional.empty())
-              : regions.execute(timeToLiveQuery(key), deadlineNanos, /* direct= */ true));
+              : regions.execute(timeToLiveQuery(key), deadlineNanos));
     }
 
     private CompletableFuture<RangeResult> range(TxnOp.Range read) {
@@ -202,7 +195,7 @@ public final class OperationDispatcher {
               deadline(read.options().timeout()),
               config.scanParallelism(),
               /* respectsLocks= */ true,
-              memory)
+              context)
           .run();
     }
 
@@ -229,8 +222,7 @@ public final class OperationDispatcher {
               new RegionOperation.Put(
                   put.key(), Messages.put(put.key(), put.value(), put.options())),
               deadline(put.options().timeout()),
-              direct,
-              memory);
+              context);
     }
 
     private CompletableFuture<Long> putAll(Operation.PutAll put) {
@@ -249,13 +241,13 @@ public final class OperationDispatcher {
           new RegionOperation.Update(
               update.key(), Messages.update(update.key(), update.change(), update.options())),
           deadline(),
-          direct);
+          context);
     }
 
     private CompletableFuture<AppendResult> append(TxnOp.Append append) {
       Bytes from = SequentialKeys.of(append.prefix(), regions.newestRevision());
       return regions.execute(
-          RegionOperation.Append.from(from, Messages.append(append)), deadline(), direct);
+          RegionOperation.Append.from(from, Messages.append(append)), deadline(), context);
     }
 
     /**
@@ -283,39 +275,39 @@ public final class OperationDispatcher {
           .build();
       return OneRegionFirst.orElse(
           regions.execute(
-              new RegionOperation.Delete(delete.range(), body, memory.maxResultBytes()),
+              new RegionOperation.Delete(delete.range(), body, context.memory().maxResultBytes()),
               deadlineNanos,
-              direct,
-              memory),
+              context),
           () -> published(transactions
-              .commit(new Txn(List.of(), List.of(delete), List.of()), deadlineNanos, memory)
+              .commit(new Txn(List.of(), List.of(delete), List.of()), deadlineNanos, context)
               .thenApply(result -> (DeleteResult) result.results().get(0))));
     }
 
     private CompletableFuture<DeleteResult> deleteByRanges(
         TxnOp.Delete delete, long deadlineNanos) {
       return transactions.deleteAll(
-          delete.range().intersect(ALL_KEYS), deadlineNanos, memory.authorization());
+          delete.range().intersect(ALL_KEYS), deadlineNanos, context.authorization());
     }
 
     private CompletableFuture<TxnResult> commit(Txn txn) {
       long deadlineNanos = deadline();
       Supplier<CompletableFuture<TxnResult>> overRegions =
-          () -> published(transactions.commit(txn, deadlineNanos, memory));
+          () -> published(transactions.commit(txn, deadlineNanos, context));
       if (txn.operations().anyMatch(op -> op.kind() == OperationKind.APPEND)) {
         return overRegions.get();
       }
-      RegionOperation.Commit commit = RegionOperation.Commit.of(txn, memory.maxResultBytes());
+      RegionOperation.Commit commit =
+          RegionOperation.Commit.of(txn, context.memory().maxResultBytes());
       if (!commit.writes()) {
         return read(commit, overRegions, deadlineNanos);
       }
       return OneRegionFirst.orElse(
-          regions.execute(commit, deadlineNanos, direct, memory),
+          regions.execute(commit, deadlineNanos, context),
           () -> OneRegionFirst.orElse(
               overRegions.get(),
               refused -> refused.code() == RefusalCode.PERMISSION_DENIED
-                  && memory.authorization().equals(Authorization.NONE),
-              refused -> regions.execute(new DelegatedTxn(commit), deadlineNanos, direct)));
+                  && context.authorization().equals(Authorization.NONE),
+              refused -> regions.execute(new DelegatedTxn(commit), deadlineNanos, context)));
     }
 
     /**
@@ -327,13 +319,13 @@ public final class OperationDispatcher {
         Supplier<CompletableFuture<TxnResult>> overRegions,
         long deadlineNanos) {
       return OneRegionFirst.orElse(
-          regions.execute(commit.withoutWaiting(), deadlineNanos, direct, memory),
+          regions.execute(commit.withoutWaiting(), deadlineNanos, context),
           refused ->
               refused.code() == RefusalCode.SPANS_REGIONS || refused.code() == RefusalCode.LOCKED,
           first -> OneRegionFirst.orElse(
               overRegions.get(),
               refused -> first.code() == RefusalCode.LOCKED && refused.isTooLarge(),
-              refused -> regions.execute(commit, deadlineNanos, direct, memory)));
+              refused -> regions.execute(commit, deadlineNanos, context)));
     }
 
     private <T> CompletableFuture<Committed<T>> transact(Operation.Transact<T> function) {
@@ -372,7 +364,7 @@ public final class OperationDispatcher {
 
   private static RegionOperation<Optional<Duration>> timeToLiveQuery(Bytes key) {
     return new ComposedOperation<>(
-        OpKind.GET,
+        RequestKind.KEY_TIME_TO_LIVE,
         key,
         /* span= */ null,
         /* writes= */ false,

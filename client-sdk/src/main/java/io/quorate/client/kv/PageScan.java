@@ -40,8 +40,7 @@ record PageScan(
                 part,
                 Messages.page(part, options).setBackground(background).build(),
                 /* respectsLocks= */ true),
-            deadlineNanos,
-            /* direct= */ true)
+            deadlineNanos)
         .thenCompose(page -> page.kvs().isEmpty() && !last
             ? first(rest)
             : CompletableFuture.completedFuture(

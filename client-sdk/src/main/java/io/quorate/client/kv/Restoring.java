@@ -65,8 +65,7 @@ public record Restoring(RegionClient regions) {
     return regions
         .execute(
             new RegionOperation.Restore(span, request.build()),
-            regions.deadlineNanos(Optional.empty()),
-            /* direct= */ true)
+            regions.deadlineNanos(Optional.empty()))
         .exceptionallyCompose(failure -> {
           if (CallResults.unwrap(failure) instanceof RefusedException refused) {
             if (request.getDivisible() && SmallBatches.areRequested(refused)) {

@@ -4,6 +4,7 @@ import io.quorate.api.Internal;
 import io.quorate.client.Authorization;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public interface LeaseCalls {
    * @param result extracts the result from the response
    */
   record LeaseCall<T>(
+      RequestKind kind,
       Bytes key,
       @Nullable KeyRange span,
       boolean writes,

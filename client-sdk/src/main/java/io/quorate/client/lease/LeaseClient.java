@@ -8,6 +8,7 @@ import io.quorate.client.kv.KeyPrefix;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseGrantRequest;
 import io.quorate.proto.LeaseKeysRequest;
@@ -113,6 +114,7 @@ public final class LeaseClient {
         LeaseGrantRequest.newBuilder().setId(id).setTtl(ttlSeconds).build();
     return calls.call(
         new LeaseCalls.LeaseCall<>(
+            RequestKind.LEASE_GRANT,
             LeaseKeys.of(id),
             null,
             true,
@@ -186,6 +188,7 @@ public final class LeaseClient {
         .setGrantRevision(grant.revision())
         .build();
     LeaseCalls.LeaseCall<LeaseResponse> call = new LeaseCalls.LeaseCall<>(
+        RequestKind.LEASE_REVOKE,
         LeaseKeys.of(grant.id()),
         null,
         true,
@@ -240,6 +243,7 @@ public final class LeaseClient {
     LeaseTimeToLiveRequest body = LeaseTimeToLiveRequest.newBuilder().setId(id).build();
     return calls.call(
         new LeaseCalls.LeaseCall<>(
+            RequestKind.LEASE_TIME_TO_LIVE,
             LeaseKeys.of(id),
             null,
             false,
@@ -307,6 +311,7 @@ public final class LeaseClient {
         .setLimit(limit)
         .build();
     return new LeaseCalls.LeaseCall<>(
+        RequestKind.LEASE_KEYS,
         part.start(),
         part,
         false,
@@ -335,6 +340,7 @@ public final class LeaseClient {
     LeaseListRequest body =
         LeaseListRequest.newBuilder().setRange(Wire.range(part)).setLimit(PAGE).build();
     return new LeaseCalls.LeaseCall<>(
+        RequestKind.LEASE_LIST,
         part.start(),
         part,
         false,

@@ -8,6 +8,7 @@ import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.LeaseKeepAliveRequest;
 import io.quorate.proto.LeaseKeepAliveResponse;
 import io.quorate.proto.Response;
@@ -172,6 +173,7 @@ final class LeaseKeeper {
     Bytes first = LeaseKeys.of(grants.get(0).id());
     Bytes last = LeaseKeys.of(grants.get(grants.size() - 1).id());
     return new LeaseCalls.LeaseCall<>(
+        RequestKind.LEASE_KEEP_ALIVE,
         first,
         KeyRange.of(first, last.next()),
         false,

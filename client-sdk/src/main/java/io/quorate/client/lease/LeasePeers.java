@@ -9,6 +9,7 @@ import io.quorate.client.txn.TransactionClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseRegisterRequest;
 import io.quorate.proto.LeaseResponse;
@@ -86,6 +87,7 @@ public final class LeasePeers {
         .setRange(Wire.range(range))
         .build();
     LeaseCalls.LeaseCall<Registered> call = new LeaseCalls.LeaseCall<>(
+        RequestKind.LEASE_REGISTER,
         LeaseKeys.of(lease),
         null,
         false,
@@ -242,6 +244,7 @@ public final class LeasePeers {
     return calls
         .call(
             new LeaseCalls.LeaseCall<>(
+                RequestKind.LEASE_STRIP,
                 at,
                 span,
                 false,

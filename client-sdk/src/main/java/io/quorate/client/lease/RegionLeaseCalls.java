@@ -4,7 +4,6 @@ import io.quorate.api.Internal;
 import io.quorate.client.Authorization;
 import io.quorate.client.RequestContext;
 import io.quorate.client.call.ComposedOperation;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
@@ -39,19 +38,23 @@ public record RegionLeaseCalls(
 
   public RegionLeaseCalls(
       RegionClient regions, ScheduledExecutorService timers, Executor callbacks, Duration timeout) {
-    this(regions, timers, callbacks, timeout, RequestContext.UNLIMITED);
+    this(regions, timers, callbacks, timeout, RequestContext.INLINE);
   }
 
   @Override
   public LeaseCalls authorizedBy(Authorization authorization) {
     return new RegionLeaseCalls(
-        regions, timers, callbacks, timeout, RequestContext.of(authorization));
+        regions,
+        timers,
+        callbacks,
+        timeout,
+        RequestContext.INLINE.withAuthorization(authorization));
   }
 
   @Override
   public <T> CompletableFuture<T> call(LeaseCall<T> request, Duration timeout) {
     ComposedOperation<T> operation = new ComposedOperation<>(
-        OpKind.LEASE,
+        request.kind(),
         request.key(),
         request.span(),
         request.writes(),
@@ -60,8 +63,7 @@ public record RegionLeaseCalls(
         request.fill(),
         request.expectedBody(),
         request.result());
-    return regions.execute(
-        operation, regions.deadlineNanos(Optional.of(timeout)), /* direct= */ true, caller);
+    return regions.execute(operation, regions.deadlineNanos(Optional.of(timeout)), caller);
   }
 
   @Override

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
-import io.quorate.client.OwnerCondition;
 import io.quorate.client.PutResult;
 import io.quorate.client.lease.Session;
 import io.quorate.concurrent.Futures;
@@ -102,7 +101,8 @@ final class Registration {
       }
       issued = true;
     }
-    return OwnerCondition.of(key, identity.lease(), identity.created());
+    return Compare.lease(key, Compare.Relation.EQUAL, identity.lease())
+        .createdAt(identity.created());
   }
 
   /**

@@ -14,15 +14,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Internal
 public final class ClientLoad {
-  private final Map<RequestKind, AtomicInteger> inFlight = new EnumMap<>(RequestKind.class);
+  private final Map<SendLane, AtomicInteger> inFlight = new EnumMap<>(SendLane.class);
 
   public ClientLoad() {
-    for (RequestKind kind : RequestKind.values()) {
+    for (SendLane kind : SendLane.values()) {
       inFlight.put(kind, new AtomicInteger());
     }
   }
 
-  AtomicInteger inFlight(RequestKind kind) {
+  AtomicInteger inFlight(SendLane kind) {
     return Objects.requireNonNull(inFlight.get(kind));
   }
 }

@@ -81,12 +81,12 @@ final class SendPolicy {
 
   SendPolicy(StoreLimits limits, ClientLoad client) {
     this.limits = limits;
-    this.gets = new Lane(client.inFlight(RequestKind.GET), limits.maxGetDelay().toNanos());
-    this.puts = new Lane(client.inFlight(RequestKind.PUT), putDelayNanos());
-    this.others = new Lane(client.inFlight(RequestKind.OTHER), 0);
+    this.gets = new Lane(client.inFlight(SendLane.GET), limits.maxGetDelay().toNanos());
+    this.puts = new Lane(client.inFlight(SendLane.PUT), putDelayNanos());
+    this.others = new Lane(client.inFlight(SendLane.OTHER), 0);
   }
 
-  private Lane lane(RequestKind kind) {
+  private Lane lane(SendLane kind) {
     return switch (kind) {
       case GET -> gets;
       case PUT -> puts;
@@ -100,8 +100,8 @@ final class SendPolicy {
   }
 
   /** Called with the time from the start of a request's wait to its response. */
-  void responded(RequestKind kind, long nanos) {
-    if (kind == RequestKind.PUT) {
+  void responded(SendLane kind, long nanos) {
+    if (kind == SendLane.PUT) {
       putResponseNanos =
           Math.min(nanos, putResponseNanos + (nanos - putResponseNanos) / RESPONSES_TO_RISE);
       puts.maxDelayNanos = putDelayNanos();
@@ -115,7 +115,7 @@ final class SendPolicy {
   }
 
   /** Called when a request begins to wait. */
-  void queued(RequestKind kind, int bytes, long nowNanos) {
+  void queued(SendLane kind, int bytes, long nowNanos) {
     Lane lane = lane(kind);
     if (lane.waiting++ == 0) {
       lane.waitingSinceNanos = nowNanos;
@@ -125,19 +125,19 @@ final class SendPolicy {
   }
 
   /** Called when a request no longer waits, because it is sent or has failed. */
-  void dequeued(RequestKind kind, int bytes) {
+  void dequeued(SendLane kind, int bytes) {
     lane(kind).waiting--;
     waiting--;
     waitingBytes -= bytes;
   }
 
   /** Called when a request is sent. */
-  void sent(RequestKind kind) {
+  void sent(SendLane kind) {
     lane(kind).addInFlight(1);
   }
 
   /** Called when a sent request has received its response or has failed. */
-  void ended(RequestKind kind) {
+  void ended(SendLane kind) {
     lane(kind).addInFlight(-1);
   }
 

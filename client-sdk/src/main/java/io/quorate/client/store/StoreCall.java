@@ -25,7 +25,7 @@ public abstract class StoreCall {
   int arrivalsBefore;
 
   /** Kind and estimated size, fixed for one submission. */
-  RequestKind kind = RequestKind.OTHER;
+  SendLane kind = SendLane.OTHER;
 
   int bytes;
   /** The window that counts this attempt, and when the attempt arrived or entered it. */

@@ -252,7 +252,7 @@ public final class StoreConnection implements AutoCloseable {
       silence.onWaiting(System.nanoTime());
     }
     waiting.add(call);
-    call.kind = RequestKind.of(call);
+    call.kind = SendLane.of(call);
     sendPolicy.queued(call.kind, call.bytes, call.sinceNanos);
     deadlines.runBy(call.attemptDeadlineNanos);
   }

@@ -75,21 +75,21 @@ public interface CommitRequests {
    *
    * @param yields whether to fail with {@link KeyLockedException} on locks of live transactions;
    *     otherwise the read pushes their commit revisions and continues
-   * @param memory receives the size of each part
+   * @param context receives the size of each part
    */
   default CompletableFuture<RangeResult> range(
       KeyRange range,
       RangeOptions options,
       boolean yields,
       long deadlineNanos,
-      RequestContext memory) {
+      RequestContext context) {
     return range(range, options, yields, deadlineNanos);
   }
 
   /** Same, without a memory limit. An implementation overrides one of the two methods. */
   default CompletableFuture<RangeResult> range(
       KeyRange range, RangeOptions options, boolean yields, long deadlineNanos) {
-    return range(range, options, yields, deadlineNanos, RequestContext.UNLIMITED);
+    return range(range, options, yields, deadlineNanos, RequestContext.INLINE);
   }
 
   /**

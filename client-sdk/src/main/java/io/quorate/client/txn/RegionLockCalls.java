@@ -4,7 +4,6 @@ import io.quorate.api.Internal;
 import io.quorate.client.RefusedException;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.LockConflicts;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.route.Route;
@@ -13,6 +12,7 @@ import io.quorate.client.txn.LockRequests.Wait;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.ForgetTxnRequest;
@@ -91,6 +91,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
   private CompletableFuture<PrimaryState> check(
       TransactionId id, CheckTxnRequest body, long deadlineNanos) {
     return sender.atPrimary(
+        RequestKind.CHECK_TXN,
         id,
         body.getSerializedSize(),
         request -> request.setCheckTxn(body),
@@ -104,6 +105,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     RollbackRequest body = TxnMessages.rollback(id);
     return sender
         .atPrimary(
+            RequestKind.ROLLBACK,
             id,
             body.getSerializedSize(),
             request -> request.setRollback(body),
@@ -146,6 +148,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     ForgetTxnRequest body = TxnMessages.forget(id);
     return sender
         .atPrimary(
+            RequestKind.FORGET_TXN,
             id,
             body.getSerializedSize(),
             request -> request.setForgetTxn(body),
@@ -232,7 +235,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     ResolveLocksRequest body =
         ResolveLocksRequest.newBuilder().addResolutions(resolution).build();
     return sender.request(
-        OpKind.LOCKS,
+        RequestKind.RESOLVE_LOCKS,
         span.start(),
         span,
         /* writes= */ false,
@@ -275,7 +278,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
       KeyRange range, LockWaitRequest.Builder request, long deadlineNanos) {
     LockWaitRequest body = request.setRange(Wire.range(range)).build();
     return sender.request(
-        OpKind.LOCKS,
+        RequestKind.LOCK_WAIT,
         range.start(),
         range,
         /* writes= */ false,

@@ -10,7 +10,6 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.RequestContext;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.call.CallResults;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RangeScan;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.placement.OracleClient;
@@ -19,6 +18,7 @@ import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.RequestLimits;
 import io.quorate.model.Wire;
 import io.quorate.proto.CommitRequest;
@@ -56,7 +56,7 @@ public final class RegionTxnCalls implements CommitRequests {
     this.config = config;
     this.callbacks = callbacks;
     this.lastNumber = new AtomicLong();
-    this.sender = new StepSender(regions, TxnSecret.random(), RequestContext.UNLIMITED);
+    this.sender = new StepSender(regions, TxnSecret.random(), RequestContext.INLINE);
     this.locks = new RegionLockCalls(regions, oracle, sender, config.transactions());
   }
 
@@ -65,7 +65,8 @@ public final class RegionTxnCalls implements CommitRequests {
     this.oracle = shared.oracle;
     this.config = shared.config;
     this.callbacks = shared.callbacks;
-    this.sender = new StepSender(regions, shared.sender.secret(), RequestContext.of(authorization));
+    this.sender = new StepSender(
+        regions, shared.sender.secret(), RequestContext.INLINE.withAuthorization(authorization));
     this.locks = shared.locks;
     this.lastNumber = shared.lastNumber;
   }
@@ -125,7 +126,7 @@ public final class RegionTxnCalls implements CommitRequests {
       RangeOptions options,
       boolean yields,
       long deadlineNanos,
-      RequestContext memory) {
+      RequestContext context) {
     return new RangeScan(
             regions,
             oracle,
@@ -134,13 +135,14 @@ public final class RegionTxnCalls implements CommitRequests {
             deadlineNanos,
             config.scanParallelism(),
             /* respectsLocks= */ !yields,
-            memory)
+            context)
         .run()
-        .exceptionallyCompose(failure -> CallResults.unwrap(failure)
-                    instanceof RefusedException refused
-                && refused.code() == RefusalCode.LOCKED
-            ? readAgain(range, options, TxnMessages.locks(refused.refusal()), deadlineNanos, memory)
-            : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(
+            failure -> CallResults.unwrap(failure) instanceof RefusedException refused
+                    && refused.code() == RefusalCode.LOCKED
+                ? readAgain(
+                    range, options, TxnMessages.locks(refused.refusal()), deadlineNanos, context)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -152,12 +154,12 @@ public final class RegionTxnCalls implements CommitRequests {
       RangeOptions options,
       List<ForeignLock> locks,
       long deadlineNanos,
-      RequestContext memory) {
+      RequestContext context) {
     return locks()
         .resolver()
         .settle(locks, deadlineNanos)
         .thenCompose(stay -> stay.isEmpty() && deadlineNanos - System.nanoTime() > 0
-            ? range(range, options, /* yields= */ true, deadlineNanos, memory)
+            ? range(range, options, /* yields= */ true, deadlineNanos, context)
             : CompletableFuture.failedFuture(
                 new KeyLockedException(stay.isEmpty() ? locks : stay)));
   }
@@ -202,7 +204,7 @@ public final class RegionTxnCalls implements CommitRequests {
     return events(
         part,
         sender.request(
-            OpKind.PREWRITE,
+            RequestKind.PREWRITE,
             part.key(),
             part.span(),
             writes,
@@ -226,7 +228,7 @@ public final class RegionTxnCalls implements CommitRequests {
     return events(
         part,
         sender.request(
-            OpKind.COMMIT,
+            RequestKind.COMMIT,
             head.id().primary(),
             part.span(),
             /* writes= */ false,
@@ -272,7 +274,7 @@ public final class RegionTxnCalls implements CommitRequests {
     return events(
         part,
         sender.request(
-            OpKind.ROLLBACK,
+            RequestKind.ROLLBACK,
             key,
             part.span(),
             /* writes= */ false,
@@ -288,6 +290,7 @@ public final class RegionTxnCalls implements CommitRequests {
   public CompletableFuture<Boolean> sendHeartbeat(Head head, long deadlineNanos) {
     TxnHeartbeatRequest body = TxnMessages.heartbeat(head);
     return sender.atPrimary(
+        RequestKind.TXN_HEARTBEAT,
         head.id(),
         body.getSerializedSize(),
         request -> request.setTxnHeartbeat(body),

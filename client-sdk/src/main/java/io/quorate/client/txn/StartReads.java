@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * @param yields returns whether a read ends the attempt at a lock of a live transaction. A
  *     transaction that writes would conflict with that one anyway, and repeated pushes of its
  *     commit revision could prevent it from ever committing
- * @param memory receives the size of everything that is read
+ * @param context receives the size of everything that is read
  */
 record StartReads(
     CommitRequests requests,
@@ -34,7 +34,7 @@ record StartReads(
     int maxKeys,
     Predicate<KeyRange> yields,
     long deadlineNanos,
-    RequestContext memory) {
+    RequestContext context) {
   /** Returns all keys of a range in key order. Fails if there are too many. */
   CompletableFuture<List<KeyValue>> whole(KeyRange range, boolean values) {
     RangeOptions options = RangeOptions.DEFAULT.withoutCount().withLimit(maxKeys + 1L);
@@ -62,7 +62,7 @@ record StartReads(
             options.at(start).withBelowCompacted(),
             yields.test(range),
             deadlineNanos,
-            memory)
+            context)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(reported(failure)));
   }
 
@@ -84,7 +84,7 @@ record StartReads(
                 RefusalCode.FUTURE_REVISION,
                 "etcdserver: mvcc: required revision is a future revision")
             .orElseThrow())
-        : requests.range(range, options, /* yields= */ false, deadlineNanos, memory);
+        : requests.range(range, options, /* yields= */ false, deadlineNanos, context);
   }
 
   /**

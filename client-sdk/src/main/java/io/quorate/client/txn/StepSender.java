@@ -3,10 +3,10 @@ package io.quorate.client.txn;
 import io.quorate.auth.TxnSecret;
 import io.quorate.client.RequestContext;
 import io.quorate.client.call.ComposedOperation;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record StepSender(RegionClient regions, TxnSecret secret, RequestContext caller) {
   <T> CompletableFuture<T> atPrimary(
+      RequestKind kind,
       TransactionId id,
       int sizeBytes,
       Consumer<Request.Builder> body,
@@ -27,19 +28,11 @@ record StepSender(RegionClient regions, TxnSecret secret, RequestContext caller)
       Function<Response, T> reading,
       long deadlineNanos) {
     return request(
-        OpKind.LOCKS,
-        id.primary(),
-        null,
-        false,
-        sizeBytes,
-        body,
-        responseType,
-        reading,
-        deadlineNanos);
+        kind, id.primary(), null, false, sizeBytes, body, responseType, reading, deadlineNanos);
   }
 
   <T> CompletableFuture<T> request(
-      OpKind kind,
+      RequestKind kind,
       Bytes key,
       @Nullable KeyRange span,
       boolean writes,
@@ -60,7 +53,6 @@ record StepSender(RegionClient regions, TxnSecret secret, RequestContext caller)
             responseType,
             reading),
         deadlineNanos,
-        /* direct= */ true,
         caller);
   }
 }

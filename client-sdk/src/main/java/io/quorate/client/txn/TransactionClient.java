@@ -184,11 +184,7 @@ public final class TransactionClient {
     boolean yields = attempt.number() <= YIELDING_ATTEMPTS;
     return startRevision(attempt, deadlineNanos)
         .thenApply(start -> new LiveTransaction(
-            reads(
-                start,
-                range -> yields && range.isSingle(),
-                deadlineNanos,
-                RequestContext.UNLIMITED),
+            reads(start, range -> yields && range.isSingle(), deadlineNanos, RequestContext.INLINE),
             key -> yields && attempt.reserved().isEmpty() && latches.isTaken(key, attempt.id())));
   }
 
@@ -205,8 +201,8 @@ public final class TransactionClient {
   }
 
   private StartReads reads(
-      long start, Predicate<KeyRange> yields, long deadlineNanos, RequestContext memory) {
-    return new StartReads(requests, start, limits.maxKeys(), yields, deadlineNanos, memory);
+      long start, Predicate<KeyRange> yields, long deadlineNanos, RequestContext context) {
+    return new StartReads(requests, start, limits.maxKeys(), yields, deadlineNanos, context);
   }
 
   private CompletableFuture<Long> commit(
@@ -277,15 +273,15 @@ public final class TransactionClient {
 
   /** Same as {@link #commit(Txn, long, RequestContext)}, without a memory limit. */
   public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos) {
-    return commit(txn, deadlineNanos, RequestContext.UNLIMITED);
+    return commit(txn, deadlineNanos, RequestContext.INLINE);
   }
 
   /**
    * Commits an etcd-style transaction over several regions.
    *
-   * @param memory receives the size of everything that is read; if it throws, nothing is written
+   * @param context receives the size of everything that is read; if it throws, nothing is written
    */
-  public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, RequestContext memory) {
+  public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, RequestContext context) {
     return requests
         .limits(RequestLimits.forOperations(TxnRules.operations(txn)), deadlineNanos)
         .thenCompose(allowed -> {
@@ -293,8 +289,8 @@ public final class TransactionClient {
           return refused.isPresent()
               ? CompletableFuture.failedFuture(refused.get())
               : admit(deadlineNanos)
-                  .thenCompose(first ->
-                      firstAttempt(txn, first.with(memory.authorization()), deadlineNanos, memory));
+                  .thenCompose(first -> firstAttempt(
+                      txn, first.with(context.authorization()), deadlineNanos, context));
         });
   }
 
@@ -304,17 +300,17 @@ public final class TransactionClient {
    * compares fail.
    */
   private CompletableFuture<TxnResult> firstAttempt(
-      Txn txn, Attempt attempt, long deadlineNanos, RequestContext memory) {
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext context) {
     long known = requests.newestKnown();
     if (known == 0 || limits.attempts() == 1 || !Speculation.isConditionalWrite(txn)) {
-      return attempt(txn, attempt, deadlineNanos, memory);
+      return attempt(txn, attempt, deadlineNanos, context);
     }
     CompletableFuture<Long> current = requests.current(deadlineNanos);
     return speculation
-        .guess(txn, reads(known, range -> true, deadlineNanos, memory))
+        .guess(txn, reads(known, range -> true, deadlineNanos, context))
         .thenCompose(guess -> {
           if (guess.isEmpty()) {
-            return attemptAt(current, txn, attempt, deadlineNanos, memory);
+            return attemptAt(current, txn, attempt, deadlineNanos, context);
           }
           Attempt started = attempt.at(known);
           return execute(guess.get().plan(), started, guess.get().confirmed())
@@ -322,7 +318,7 @@ public final class TransactionClient {
                   started,
                   refusalAsConflict(failure),
                   deadlineNanos,
-                  next -> attempt(txn, next, deadlineNanos, memory)));
+                  next -> attempt(txn, next, deadlineNanos, context)));
         });
   }
 
@@ -334,8 +330,8 @@ public final class TransactionClient {
   }
 
   private CompletableFuture<TxnResult> attempt(
-      Txn txn, Attempt attempt, long deadlineNanos, RequestContext memory) {
-    return attemptAt(requests.current(deadlineNanos), txn, attempt, deadlineNanos, memory);
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext context) {
+    return attemptAt(requests.current(deadlineNanos), txn, attempt, deadlineNanos, context);
   }
 
   private CompletableFuture<TxnResult> attemptAt(
@@ -343,14 +339,14 @@ public final class TransactionClient {
       Txn txn,
       Attempt attempt,
       long deadlineNanos,
-      RequestContext memory) {
+      RequestContext context) {
     return endOnFailure(current, attempt).thenCompose(start -> {
       Attempt started = attempt.at(start);
       boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
-      return AttemptPlan.of(txn, reads(start, range -> yields, deadlineNanos, memory))
+      return AttemptPlan.of(txn, reads(start, range -> yields, deadlineNanos, context))
           .thenCompose(plan -> execute(plan, started, CompletableFuture.allOf()))
           .exceptionallyCompose(failure -> again(
-              started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, memory)));
+              started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, context)));
     });
   }
 
@@ -417,7 +413,7 @@ public final class TransactionClient {
                     options,
                     /* yields= */ false,
                     reads.deadlineNanos(),
-                    RequestContext.UNLIMITED)
+                    RequestContext.INLINE)
                 .thenApply(found -> found.kvs().stream().findFirst()))
         .exceptionally(failure -> {
           throw OutcomeUnknownException.of(

@@ -1,8 +1,8 @@
 package io.quorate.client.store;
 
-import static io.quorate.client.store.RequestKind.GET;
-import static io.quorate.client.store.RequestKind.OTHER;
-import static io.quorate.client.store.RequestKind.PUT;
+import static io.quorate.client.store.SendLane.GET;
+import static io.quorate.client.store.SendLane.OTHER;
+import static io.quorate.client.store.SendLane.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -26,7 +26,7 @@ class SendPolicyTest {
 
   @BeforeEach
   void useAnotherStore() {
-    for (RequestKind kind : RequestKind.values()) {
+    for (SendLane kind : SendLane.values()) {
       otherStore.sent(kind);
     }
   }
@@ -37,13 +37,13 @@ class SendPolicyTest {
     return created;
   }
 
-  private static void send(SendPolicy to, RequestKind kind, int requests) {
+  private static void send(SendPolicy to, SendLane kind, int requests) {
     for (int i = 0; i < requests; i++) {
       to.sent(kind);
     }
   }
 
-  private void queue(RequestKind kind, int requests) {
+  private void queue(SendLane kind, int requests) {
     for (int i = 0; i < requests; i++) {
       policy.queued(kind, 1, 0);
     }
@@ -139,7 +139,7 @@ class SendPolicyTest {
     send(policy, PUT, 20);
     send(policy, OTHER, 20);
     queue(PUT, 1);
-    for (RequestKind kind : List.of(GET, OTHER)) {
+    for (SendLane kind : List.of(GET, OTHER)) {
       queue(kind, 1);
       assertThat(policy.delayNanos(0)).isZero();
       policy.dequeued(kind, 1);

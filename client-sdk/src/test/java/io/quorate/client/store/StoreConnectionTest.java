@@ -85,7 +85,7 @@ class StoreConnectionTest {
 
   @BeforeEach
   void useAnotherStore() {
-    load.inFlight(RequestKind.GET).set(AT_OTHER_STORE);
+    load.inFlight(SendLane.GET).set(AT_OTHER_STORE);
   }
 
   @AfterEach
@@ -130,13 +130,13 @@ class StoreConnectionTest {
   @Test
   void requestsOfABrokenStreamNoLongerCountAsInFlight() {
     try (StoreConnection connection = connectWithPendingGets(Duration.ofHours(1))) {
-      assertThat(load.inFlight(RequestKind.GET)).hasValue(SendPolicy.MANY + AT_OTHER_STORE);
+      assertThat(load.inFlight(SendLane.GET)).hasValue(SendPolicy.MANY + AT_OTHER_STORE);
       CompletableFuture<String> delayed = submit(connection, 0);
       store.breakStreams();
       assertThat(delayed).succeedsWithin(TIMEOUT).asString().contains("sent=false");
       // The loop fails the sent requests after the waiting ones.
       assertThat(loop.submit(() -> {})).succeedsWithin(TIMEOUT);
-      assertThat(load.inFlight(RequestKind.GET)).hasValue(AT_OTHER_STORE);
+      assertThat(load.inFlight(SendLane.GET)).hasValue(AT_OTHER_STORE);
     }
   }
 
@@ -167,7 +167,7 @@ class StoreConnectionTest {
       ends.forEach(
           end -> assertThat(end).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("answered"));
       assertThat(connection.outstanding()).isZero();
-      assertThat(load.inFlight(RequestKind.GET)).hasValue(AT_OTHER_STORE);
+      assertThat(load.inFlight(SendLane.GET)).hasValue(AT_OTHER_STORE);
     }
   }
 

@@ -14,6 +14,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RequestKind;
 import io.quorate.model.StoreId;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
@@ -72,8 +73,7 @@ public final class SimRegionClient {
         network.nanos() + timeoutNanos,
         operation.writes() ? ++sequence : 0,
         operation.hasIdempotencyKey(),
-        /* direct= */ true,
-        RequestContext.UNLIMITED);
+        RequestContext.INLINE);
     network.after(0, () -> owner.start(call));
     return call.future();
   }
@@ -179,7 +179,7 @@ public final class SimRegionClient {
     public void succeeded(RegionCall<?> call) {}
 
     @Override
-    public void finished(OpKind kind, long startNanos, @Nullable QuorateException error) {}
+    public void finished(RequestKind kind, long startNanos, @Nullable QuorateException error) {}
 
     @Override
     public void addWitness(Request.Builder request) {}

@@ -3,7 +3,6 @@ package io.quorate.region.serve;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.call.ComposedOperation;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.route.RoutingTable;
@@ -38,7 +37,7 @@ final class SimLeaseCalls implements LeaseCalls {
   @Override
   public <T> CompletableFuture<T> call(LeaseCall<T> call, Duration timeout) {
     return execute(new ComposedOperation<>(
-        OpKind.LEASE,
+        call.kind(),
         call.key(),
         call.span(),
         call.writes(),

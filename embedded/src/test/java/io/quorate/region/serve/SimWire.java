@@ -4,7 +4,6 @@ import io.quorate.auth.Principal;
 import io.quorate.client.RefusedException;
 import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.LockConflicts;
-import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.call.SimRegionClient;
 import io.quorate.concurrent.Futures;
@@ -14,6 +13,7 @@ import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
+import io.quorate.model.RequestKind;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Refusal;
@@ -145,7 +145,7 @@ final class SimWire {
       Bytes key, KeyRange span, boolean idempotent, Request.Builder body) {
     Request request = body.build();
     return execute(new ComposedOperation<>(
-            OpKind.LOCKS,
+            RequestKind.RESOLVE_LOCKS,
             key,
             span,
             /* writes= */ !idempotent,

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.quorate.client.Authorization;
+import io.quorate.client.ReadMemory;
 import io.quorate.client.RequestContext;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Memory that one call of etcd's API uses: its request, the data that is read for its response,
  * then the response until it is written to the connection. Thread-safe.
  */
-public final class CallMemory implements RequestContext {
+public final class CallMemory implements ReadMemory {
   private static final Context.Key<CallMemory> KEY = Context.key("quorate-call-memory");
 
   /** Reserved before a range is read: about the size of one page. */
@@ -115,7 +116,6 @@ public final class CallMemory implements RequestContext {
     authorization = admitted;
   }
 
-  @Override
   public Authorization authorization() {
     return authorization;
   }
@@ -233,14 +233,13 @@ public final class CallMemory implements RequestContext {
     return CompletableFuture.failedFuture(ENDED.asRuntimeException());
   }
 
-  @Override
   public synchronized boolean isOver() {
     return over;
   }
 
-  @Override
-  public String flow() {
-    return flow;
+  /** Returns the context in which the SDK serves this call. */
+  public RequestContext requestContext() {
+    return new RequestContext(/* inline= */ true, this, this::isOver, flow, authorization);
   }
 
   /** Called before the service starts the call. */
@@ -259,27 +258,12 @@ public final class CallMemory implements RequestContext {
    */
   public RequestContext ofSmallResponse() {
     long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
-    return counting(bytes -> {
+    return requestContext().withMemory(bytes -> {
       if (used() + bytes > most) {
         throw responseMemory.exhausted();
       }
       add(bytes);
     });
-  }
-
-  /** Returns a view of this call that counts what is read in another way. */
-  public RequestContext counting(RequestContext counter) {
-    return new RequestContext() {
-      @Override
-      public void add(long bytes) {
-        counter.add(bytes);
-      }
-
-      @Override
-      public boolean isOver() {
-        return CallMemory.this.isOver();
-      }
-    };
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.quorate.client.InlineClient;
+import io.quorate.client.ClientState;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.route.UnreachableLeaders;
 import io.quorate.concurrent.Futures;
@@ -60,8 +60,8 @@ public final class LeaderProbe implements ServerInterceptor, AutoCloseable {
 
   public LeaderProbe(QuorateClient client) {
     this.client = client;
-    InlineClient inline = new InlineClient(client);
-    this.leaders = inline.unreachableLeaders();
+    ClientState known = new ClientState(client);
+    this.leaders = known.unreachableLeaders();
     this.thread = new TaskScheduler("etcd-leader-probe");
     thread.task("leader probe", this::check).every(EVERY);
     thread
@@ -71,7 +71,7 @@ public final class LeaderProbe implements ServerInterceptor, AutoCloseable {
     // are users.
     thread
         .task("poll of PD", () -> {
-          inline.loadRoutes();
+          known.loadRoutes();
           Futures.ignore(client.placement().oracle().current());
         })
         .every(EVERY.multipliedBy(4));

@@ -6,17 +6,18 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorate.client.ClientState;
 import io.quorate.client.DeleteOptions;
-import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.ReadMemory;
 import io.quorate.client.RequestContext;
+import io.quorate.client.RequestOptions;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
-import io.quorate.client.TxnBuilder;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.placement.OracleState;
@@ -68,7 +69,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private static final int HEADER_SLACK_BYTES = 64;
 
   private final QuorateClient client;
-  private final InlineClient inline;
+  private final ClientState known;
   private final ResponseHeaders headers;
   private final LargeRange large;
   private final WriteResponses writes;
@@ -86,7 +87,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   public KvService(
       QuorateClient client, ResponseHeaders headers, RequestMemory memory, Executor disk) {
     this.client = client;
-    this.inline = new InlineClient(client);
+    this.known = new ClientState(client);
     this.headers = headers;
     this.returned = headers.returned();
     this.serializable = new SerializableReads(returned, Duration.ofSeconds(1));
@@ -94,7 +95,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     this.memory = memory;
     this.disk = disk;
     this.large = new LargeRange(client, headers);
-    this.writes = new WriteResponses(inline, large, headers, () -> new LargeMessage(memory, disk));
+    this.writes = new WriteResponses(client, large, headers, () -> new LargeMessage(memory, disk));
     // PD's revision covers what an earlier process of this endpoint has returned. If the request
     // fails, the next write or linearizable read takes its place.
     Futures.onComplete(now(), (state, failure) -> {
@@ -148,14 +149,15 @@ public final class KvService extends KVGrpc.KVImplBase {
    * much is reserved.
    */
   private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
-    return small(keys, options, memory.counting(RequestContext.UNLIMITED)).thenCompose(whole -> {
-      int bytes = whole.getSerializedSize();
-      return memory.tryHold(bytes)
-          ? CompletableFuture.<Object>completedFuture(whole)
-          : memory
-              .await(bytes + HEADER_SLACK_BYTES)
-              .thenCompose(held -> get(keys, options, memory));
-    });
+    return small(keys, options, memory.requestContext().withMemory(ReadMemory.UNLIMITED))
+        .thenCompose(whole -> {
+          int bytes = whole.getSerializedSize();
+          return memory.tryHold(bytes)
+              ? CompletableFuture.<Object>completedFuture(whole)
+              : memory
+                  .await(bytes + HEADER_SLACK_BYTES)
+                  .thenCompose(held -> get(keys, options, memory));
+        });
   }
 
   private CompletableFuture<Object> large(
@@ -165,13 +167,13 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private CompletableFuture<RangeResponse> small(
-      KeyRange keys, RangeOptions options, RequestContext memory) {
+      KeyRange keys, RangeOptions options, RequestContext context) {
     if (options.revision() == 0) {
-      return read(keys, options, memory)
+      return read(keys, options, context)
           .thenApply(result -> KvResponses.range(headers.at(result.revision()), result));
     }
     // The header contains the current revision, whichever revision is read.
-    return now().thenCombine(scan(keys, options, memory), (state, result) -> {
+    return now().thenCombine(scan(keys, options, context), (state, result) -> {
       if (keys.isEmpty()) {
         requireReadable(options.revision(), state);
       }
@@ -185,16 +187,16 @@ public final class KvService extends KVGrpc.KVImplBase {
    * count. A separate count would scan a large region for each page.
    */
   private CompletableFuture<RangeResult> scan(
-      KeyRange keys, RangeOptions options, RequestContext memory) {
+      KeyRange keys, RangeOptions options, RequestContext context) {
     boolean all = !options.countOnly()
         && options.limit() == 0
         && options.filter().equals(RevisionFilter.NONE);
     return all
-        ? inline
-            .range(keys, options.withoutCount(), memory)
+        ? client
+            .execute(new TxnOp.Range(keys, options.withoutCount()), context.options())
             .thenApply(found -> new RangeResult(
                 found.revision(), found.kvs(), found.more(), found.kvs().size()))
-        : inline.range(keys, options, memory);
+        : client.execute(new TxnOp.Range(keys, options), context.options());
   }
 
   /**
@@ -202,14 +204,14 @@ public final class KvService extends KVGrpc.KVImplBase {
    * serve.
    */
   private CompletableFuture<RangeResult> read(
-      KeyRange keys, RangeOptions options, RequestContext memory) {
+      KeyRange keys, RangeOptions options, RequestContext context) {
     Supplier<CompletableFuture<RangeResult>> fromLeaders =
-        () -> scan(keys, options.withoutStale(), memory).thenApply(result -> {
+        () -> scan(keys, options.withoutStale(), context).thenApply(result -> {
           returned.returnedCurrent(result.revision());
           return result;
         });
     return (options.stale()
-            ? serializable.read(keys, () -> scan(keys, options, memory), fromLeaders)
+            ? serializable.read(keys, () -> scan(keys, options, context), fromLeaders)
             : fromLeaders.get())
         .thenApply(result -> {
           returned.shown(keys, result);
@@ -237,7 +239,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           () -> small(
               KvRequests.range(request.getKey(), request.getRangeEnd()),
               timed(KvRequests.options(request), time),
-              RequestContext.UNLIMITED));
+              RequestContext.INLINE));
       return;
     }
     try {
@@ -254,7 +256,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       if (keys.isEmpty()) {
         // No page would be read, and so no revision would be known or checked.
         UnaryResponder.send(
-            new Wrapped(responseObserver), () -> small(keys, options, RequestContext.UNLIMITED));
+            new Wrapped(responseObserver), () -> small(keys, options, RequestContext.INLINE));
       } else {
         new RangeStream(client, headers, keys, options, call, new StreamMemory(memory)).begin();
       }
@@ -289,12 +291,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     UnaryResponder.send(responseObserver, () -> {
       var options = KvRequests.options(request);
       Bytes key = KvRequests.key(request);
-      return inline
-          .put(
-              key,
-              Bytes.of(request.getValue()),
-              time.map(options::withTimeout).orElse(options),
-              memory)
+      return client
+          .execute(new TxnOp.Put(key, Bytes.of(request.getValue()), options), timed(memory, time))
           .thenCompose(result -> {
             returned.returnedCurrent(result.revision());
             ResponseHeader header = headers.afterChange(KeyRange.single(key), result.revision());
@@ -321,8 +319,8 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   private CompletableFuture<DeleteRangeResponse> delete(
       KeyRange keys, DeleteOptions options, Optional<Duration> time, CallMemory memory) {
-    return inline
-        .deleteRange(keys, time.map(options::withTimeout).orElse(options), memory)
+    return client
+        .execute(new TxnOp.Delete(keys, options), timed(memory, time))
         .thenApply(result -> {
           returned.returnedCurrent(result.revision());
           return KvResponses.delete(headers.afterChange(keys, result.revision()), result);
@@ -335,13 +333,18 @@ public final class KvService extends KVGrpc.KVImplBase {
     RequestLimits needed = RequestLimits.forOperations(KvRequests.operationCount(request));
     UnaryResponder.send(
         responseObserver,
-        () -> inline.limits(needed, time).thenCompose(limits -> {
+        () -> known.limits(needed, time).thenCompose(limits -> {
           if (!limits.covers(needed)) {
             // As etcd, before any key is checked.
             throw EtcdErrors.TOO_MANY_OPERATIONS.asRuntimeException();
           }
           return run(KvRequests.txn(request), time, memory);
         }));
+  }
+
+  private static RequestOptions timed(CallMemory call, Optional<Duration> time) {
+    RequestOptions options = call.requestContext().options();
+    return time.map(options::withTimeout).orElse(options);
   }
 
   private CompletableFuture<Object> run(Txn txn, Optional<Duration> time, CallMemory memory) {
@@ -353,13 +356,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private CompletableFuture<TxnResult> commit(Txn txn, Optional<Duration> time, CallMemory memory) {
-    TxnBuilder<CompletableFuture<TxnResult>> builder = inline
-        .txn(memory)
-        .when(txn.compares().toArray(io.quorate.client.Compare[]::new))
-        .then(txn.success().toArray(TxnOp[]::new))
-        .otherwise(txn.failure().toArray(TxnOp[]::new));
-    time.ifPresent(builder::timeout);
-    return builder.commit().thenApply(result -> {
+    return client.execute(new TxnOp.Nested(txn), timed(memory, time)).thenApply(result -> {
       observe(txn, result);
       return result;
     });

@@ -1,11 +1,13 @@
 package io.quorate.gateway.kv;
 
 import io.grpc.Status;
-import io.quorate.client.InlineClient;
 import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
+import io.quorate.client.RequestContext;
 import io.quorate.client.Txn;
+import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.CallMemory;
@@ -32,17 +34,17 @@ import java.util.function.Supplier;
 final class WriteResponses {
   private record Attempt<R>(R result, boolean whole) {}
 
-  private final InlineClient inline;
+  private final QuorateClient client;
   private final LargeRange ranges;
   private final ResponseHeaders headers;
   private final Supplier<LargeMessage> messages;
 
   WriteResponses(
-      InlineClient inline,
+      QuorateClient client,
       LargeRange ranges,
       ResponseHeaders headers,
       Supplier<LargeMessage> messages) {
-    this.inline = inline;
+    this.client = client;
     this.ranges = ranges;
     this.headers = headers;
     this.messages = messages;
@@ -155,8 +157,9 @@ final class WriteResponses {
       KeyRange key, long revision, int bytes, CallMemory memory) {
     return memory
         .await(bytes)
-        .thenCompose(
-            held -> inline.range(key, LargeRange.pinned(RangeOptions.DEFAULT, revision - 1)))
+        .thenCompose(held -> client.execute(
+            new TxnOp.Range(key, LargeRange.pinned(RangeOptions.DEFAULT, revision - 1)),
+            RequestContext.INLINE.options()))
         .handle((found, failure) -> {
           if (failure != null) {
             throw LargeTxn.committedAt(revision, failure);

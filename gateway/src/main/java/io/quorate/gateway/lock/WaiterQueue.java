@@ -2,10 +2,10 @@ package io.quorate.gateway.lock;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.quorate.client.ClientState;
 import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
-import io.quorate.client.InlineClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.PutResult;
@@ -16,6 +16,7 @@ import io.quorate.client.RequestContext;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
+import io.quorate.client.TxnBuilder;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.gateway.call.CallMemory;
@@ -54,7 +55,7 @@ public final class WaiterQueue {
 
   /** @param memory holds the waiting calls; further ones are refused */
   public WaiterQueue(QuorateClient client, MemoryPool memory) {
-    this(client, memory, RequestContext.UNLIMITED);
+    this(client, memory, RequestContext.INLINE);
   }
 
   private WaiterQueue(QuorateClient client, MemoryPool memory, RequestContext caller) {
@@ -66,12 +67,14 @@ public final class WaiterQueue {
   /** Returns the queue whose writes need the permission of the call that this thread serves. */
   WaiterQueue ofCurrentCall() {
     return new WaiterQueue(
-        client, memory, RequestContext.of(CallMemory.current().authorization()));
+        client,
+        memory,
+        RequestContext.INLINE.withAuthorization(CallMemory.current().authorization()));
   }
 
   /** Deletes the key of a place, whichever revision has created it. */
   CompletableFuture<DeleteResult> delete(KeyRange key) {
-    return new InlineClient(client).deleteRange(key, DeleteOptions.DEFAULT, caller);
+    return client.execute(new TxnOp.Delete(key, DeleteOptions.DEFAULT), caller.options());
   }
 
   /**
@@ -118,16 +121,15 @@ public final class WaiterQueue {
         new ArrayList<>(List.of(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease))));
     KeyRange queue = KeyRange.prefix(prefix);
     // Over several regions, the read would make all waiters conflict with each other.
-    if (new InlineClient(client).isInOneRegion(queue)) {
+    if (new ClientState(client).isInOneRegion(queue)) {
       create.add(new TxnOp.Range(
           queue, RangeOptions.DEFAULT.withKeysOnly().withoutCount().withLimit(2)));
     }
-    return new InlineClient(client)
-        .txn(caller)
-        .when(Compare.createRevision(key, Compare.Relation.EQUAL, 0))
-        .then(create.toArray(TxnOp[]::new))
-        .otherwise(TxnOp.get(key))
-        .commit()
+    return commit(client
+            .txn()
+            .when(Compare.createRevision(key, Compare.Relation.EQUAL, 0))
+            .then(create.toArray(TxnOp[]::new))
+            .otherwise(TxnOp.get(key)))
         .thenApply(result -> place(prefix, key, lease, result));
   }
 
@@ -220,19 +222,21 @@ public final class WaiterQueue {
 
   /** Deletes a place, but not a later one with the same key. */
   CompletableFuture<TxnResult> leave(Bytes key, long created) {
-    return new InlineClient(client)
-        .txn(caller)
+    return commit(client
+        .txn()
         .when(Compare.createRevision(key, Compare.Relation.EQUAL, created))
-        .then(TxnOp.delete(KeyRange.single(key), DeleteOptions.DEFAULT))
-        .commit();
+        .then(TxnOp.delete(KeyRange.single(key), DeleteOptions.DEFAULT)));
   }
 
   /** Changes the value of a place, if it still exists. */
   CompletableFuture<TxnResult> change(Bytes key, long created, long lease, Bytes value) {
-    return new InlineClient(client)
-        .txn(caller)
+    return commit(client
+        .txn()
         .when(Compare.createRevision(key, Compare.Relation.EQUAL, created))
-        .then(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease)))
-        .commit();
+        .then(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease))));
+  }
+
+  private CompletableFuture<TxnResult> commit(TxnBuilder<?> txn) {
+    return client.execute(new TxnOp.Nested(txn.build()), caller.options());
   }
 }

@@ -54,7 +54,7 @@ class AdmissionInterceptorTest {
       @Override
       public void put(PutRequest request, StreamObserver<PutResponse> response) {
         started.add(request.getKey().toStringUtf8());
-        flows.add(CallMemory.current().flow());
+        flows.add(CallMemory.current().requestContext().flow());
         running.add(() -> respond(response, PutResponse.getDefaultInstance()));
       }
 

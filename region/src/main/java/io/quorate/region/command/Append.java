@@ -29,11 +29,6 @@ public record Append(Bytes prefix, Bytes from, Bytes value, long ttlMillis) impl
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.APPEND;
-  }
-
-  @Override
   public int weight() {
     return 48 + 2 * from.length() + value.length();
   }

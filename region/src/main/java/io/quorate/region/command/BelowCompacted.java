@@ -17,11 +17,6 @@ import java.util.function.ObjLongConsumer;
 public record BelowCompacted(KeyRange range, long compacted) implements Operation {
 
   @Override
-  public OperationType type() {
-    return OperationType.BELOW_COMPACTED;
-  }
-
-  @Override
   public int weight() {
     return 48 + range.start().length() + range.end().length();
   }

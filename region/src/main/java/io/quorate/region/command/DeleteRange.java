@@ -15,11 +15,6 @@ import java.util.function.ObjLongConsumer;
 public record DeleteRange(KeyRange range, boolean previous) implements Command {
 
   @Override
-  public OperationType type() {
-    return OperationType.DELETE_RANGE;
-  }
-
-  @Override
   public int weight() {
     return 48 + range.start().length() + range.end().length();
   }

@@ -45,11 +45,6 @@ public record Erase(List<Entry> entries) implements Command {
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.ERASE;
-  }
-
-  @Override
   public int weight() {
     return 48 + entries.stream().mapToInt(entry -> 16 + entry.key().length()).sum();
   }

@@ -46,11 +46,6 @@ public record Import(List<Entry> entries) implements Command {
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.IMPORT;
-  }
-
-  @Override
   public boolean addsData() {
     return true;
   }

@@ -10,7 +10,6 @@ import java.util.function.ObjLongConsumer;
  * are pure.
  */
 public interface OperationProperties {
-  OperationType type();
 
   /** Estimates the size in a log entry, in bytes. Limits batches and queues. */
   int weight();
@@ -44,10 +43,6 @@ public interface OperationProperties {
 
   /** Properties of every {@link LeaseCommand}. Its request is validated when it is parsed. */
   interface OfLease extends OperationProperties {
-    @Override
-    default OperationType type() {
-      return OperationType.LEASE;
-    }
 
     @Override
     default Optional<Refusal> malformed() {
@@ -57,10 +52,6 @@ public interface OperationProperties {
 
   /** Properties of every {@link TransactionCommand}. Its request is validated when it is parsed. */
   interface OfTransaction extends OperationProperties {
-    @Override
-    default OperationType type() {
-      return OperationType.TRANSACTION;
-    }
 
     @Override
     default Optional<Refusal> malformed() {

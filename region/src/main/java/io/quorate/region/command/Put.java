@@ -60,11 +60,6 @@ public record Put(
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.PUT;
-  }
-
-  @Override
   public int weight() {
     return 48 + key.length() + value.length();
   }

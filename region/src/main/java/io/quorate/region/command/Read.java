@@ -15,11 +15,6 @@ import java.util.function.ObjLongConsumer;
 public record Read(RangeQuery query) implements Operation {
 
   @Override
-  public OperationType type() {
-    return OperationType.READ;
-  }
-
-  @Override
   public int weight() {
     return 64 + query.range().start().length() + query.range().end().length();
   }

@@ -72,11 +72,6 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.RESTORE;
-  }
-
-  @Override
   public int weight() {
     return 48
         + kvs.stream()

@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Result of one operation. */
-public sealed interface Result extends ResultProperties {
+public sealed interface Result {
+  /** Estimates the heap that the stored keys and values in the result take. */
+  default long heapBytes() {
+    return 0;
+  }
+
   /**
    * Result of a put.
    *
@@ -16,11 +21,6 @@ public sealed interface Result extends ResultProperties {
    */
   record PutDone(Optional<KeyVersion> previous) implements Result {
     public static final PutDone PLAIN = new PutDone(Optional.empty());
-
-    @Override
-    public Type type() {
-      return Type.PUT_DONE;
-    }
 
     @Override
     public long heapBytes() {
@@ -40,40 +40,21 @@ public sealed interface Result extends ResultProperties {
     }
 
     @Override
-    public Type type() {
-      return Type.DELETED;
-    }
-
-    @Override
     public long heapBytes() {
       return previous.stream().mapToLong(KeyVersion::heapBytes).sum();
     }
   }
 
   /** Result of an update, with the new number. */
-  record Updated(long value) implements Result {
-    @Override
-    public Type type() {
-      return Type.UPDATED;
-    }
-  }
+  record Updated(long value) implements Result {}
 
   /** Result of an append. */
   record Appended() implements Result {
     public static final Appended DONE = new Appended();
-
-    @Override
-    public Type type() {
-      return Type.APPENDED;
-    }
   }
 
   /** Result of a range read. */
   record Found(RangeResult range) implements Result {
-    @Override
-    public Type type() {
-      return Type.FOUND;
-    }
 
     @Override
     public long heapBytes() {
@@ -84,11 +65,6 @@ public sealed interface Result extends ResultProperties {
   /** Result of a restore. */
   record Restored() implements Result {
     public static final Restored DONE = new Restored();
-
-    @Override
-    public Type type() {
-      return Type.RESTORED;
-    }
   }
 
   /**
@@ -100,11 +76,6 @@ public sealed interface Result extends ResultProperties {
   record TxnDone(boolean succeeded, List<Result> results) implements Result {
     public TxnDone {
       results = List.copyOf(results);
-    }
-
-    @Override
-    public Type type() {
-      return Type.TXN_DONE;
     }
 
     @Override
@@ -123,12 +94,7 @@ public sealed interface Result extends ResultProperties {
    *
    * @param heapBytes the budget that this needs
    */
-  record Deferred(long heapBytes) implements Result {
-    @Override
-    public Type type() {
-      return Type.DEFERRED;
-    }
-  }
+  record Deferred(long heapBytes) implements Result {}
 
   /**
    * Result of a command on a lease.
@@ -147,49 +113,24 @@ public sealed interface Result extends ResultProperties {
     public Leased {
       ranges = List.copyOf(ranges);
     }
-
-    @Override
-    public Type type() {
-      return Type.LEASED;
-    }
   }
 
   /** Result of an import. */
   record Imported() implements Result {
     public static final Imported DONE = new Imported();
-
-    @Override
-    public Type type() {
-      return Type.IMPORTED;
-    }
   }
 
   /** Result of a prewrite. */
   record Prewritten() implements Result {
     public static final Prewritten DONE = new Prewritten();
-
-    @Override
-    public Type type() {
-      return Type.PREWRITTEN;
-    }
   }
 
   /** Result of a commit, with the commit revision of the transaction. */
-  record Committed(long revision) implements Result {
-    @Override
-    public Type type() {
-      return Type.COMMITTED;
-    }
-  }
+  record Committed(long revision) implements Result {}
 
   /** Result of a rollback. */
   record RolledBack() implements Result {
     public static final RolledBack DONE = new RolledBack();
-
-    @Override
-    public Type type() {
-      return Type.ROLLED_BACK;
-    }
   }
 
   /**
@@ -202,21 +143,11 @@ public sealed interface Result extends ResultProperties {
     public Released(int locks) {
       this(locks, false);
     }
-
-    @Override
-    public Type type() {
-      return Type.RELEASED;
-    }
   }
 
   /** Result of a deletion of transaction records. */
   record Forgotten() implements Result {
     public static final Forgotten DONE = new Forgotten();
-
-    @Override
-    public Type type() {
-      return Type.FORGOTTEN;
-    }
   }
 
   /**
@@ -246,11 +177,6 @@ public sealed interface Result extends ResultProperties {
           record.isCommitted() ? Kind.COMMITTED : Kind.ROLLED_BACK,
           record.committed(),
           record.spans());
-    }
-
-    @Override
-    public Type type() {
-      return Type.TXN_STATE;
     }
   }
 }

@@ -27,11 +27,6 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.TXN;
-  }
-
-  @Override
   public int weight() {
     int weight = 48;
     for (Compare compare : compares) {

@@ -22,11 +22,6 @@ public record Update(Bytes key, NumberChange change, boolean keepDeadline, long 
   }
 
   @Override
-  public OperationType type() {
-    return OperationType.UPDATE;
-  }
-
-  @Override
   public int weight() {
     return 48 + key.length();
   }

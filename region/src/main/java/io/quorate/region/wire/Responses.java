@@ -72,49 +72,39 @@ public final class Responses {
   }
 
   private static Response.Builder put(Response.Builder response, Result result) {
-    return switch (result.type()) {
-      case PUT_DONE -> response.setPut(put((Result.PutDone) result));
-      case DELETED -> response.setDeleteRange(deleted((Result.Deleted) result));
-      case FOUND -> response.setRange(range(((Result.Found) result).range()));
-      case UPDATED -> response.setUpdate(updated((Result.Updated) result));
-      case TXN_DONE -> response.setTxn(txn((Result.TxnDone) result));
-      case APPENDED -> response.setAppend(AppendResponse.getDefaultInstance());
-      case IMPORTED -> response.setImportKeys(ImportResponse.getDefaultInstance());
-      case RESTORED -> response.setRestore(RestoreResponse.getDefaultInstance());
-      case LEASED -> response.setLease(LeaseMessages.of((Result.Leased) result));
-      case PREWRITTEN -> response.setPrewrite(PrewriteResponse.getDefaultInstance());
-      case COMMITTED ->
-        response.setCommit(
-            CommitResponse.newBuilder().setCommitRevision(((Result.Committed) result).revision()));
-      case ROLLED_BACK -> response.setRollback(RollbackResponse.getDefaultInstance());
-      case RELEASED -> response.setResolveLocks(released((Result.Released) result));
-      case FORGOTTEN -> response.setForgetTxn(ForgetTxnResponse.getDefaultInstance());
-      case TXN_STATE -> response.setTxnState(TxnMessages.state((Result.TxnState) result, 0));
-      case DEFERRED -> throw new IllegalArgumentException("a deferred result must be read first");
+    return switch (result) {
+      case Result.PutDone putDone -> response.setPut(put(putDone));
+      case Result.Deleted deleted -> response.setDeleteRange(deleted(deleted));
+      case Result.Found found -> response.setRange(range(found.range()));
+      case Result.Updated updated -> response.setUpdate(updated(updated));
+      case Result.TxnDone txnDone -> response.setTxn(txn(txnDone));
+      case Result.Appended _ -> response.setAppend(AppendResponse.getDefaultInstance());
+      case Result.Imported _ -> response.setImportKeys(ImportResponse.getDefaultInstance());
+      case Result.Restored _ -> response.setRestore(RestoreResponse.getDefaultInstance());
+      case Result.Leased leased -> response.setLease(LeaseMessages.of(leased));
+      case Result.Prewritten _ -> response.setPrewrite(PrewriteResponse.getDefaultInstance());
+      case Result.Committed committed ->
+        response.setCommit(CommitResponse.newBuilder().setCommitRevision(committed.revision()));
+      case Result.RolledBack _ -> response.setRollback(RollbackResponse.getDefaultInstance());
+      case Result.Released released -> response.setResolveLocks(released(released));
+      case Result.Forgotten _ -> response.setForgetTxn(ForgetTxnResponse.getDefaultInstance());
+      case Result.TxnState txnState -> response.setTxnState(TxnMessages.state(txnState, 0));
+      case Result.Deferred _ ->
+        throw new IllegalArgumentException("a deferred result must be read first");
     };
   }
 
   private static OperationResponse.Builder inTxn(Result result) {
     OperationResponse.Builder response = OperationResponse.newBuilder();
-    return switch (result.type()) {
-      case PUT_DONE -> response.setPut(put((Result.PutDone) result));
-      case DELETED -> response.setDeleteRange(deleted((Result.Deleted) result));
-      case FOUND -> response.setRange(range(((Result.Found) result).range()));
-      case UPDATED -> response.setUpdate(updated((Result.Updated) result));
-      case TXN_DONE -> response.setTxn(txn((Result.TxnDone) result));
-      case APPENDED,
-          IMPORTED,
-          RESTORED,
-          LEASED,
-          PREWRITTEN,
-          COMMITTED,
-          ROLLED_BACK,
-          RELEASED,
-          FORGOTTEN,
-          TXN_STATE,
-          DEFERRED ->
+    return switch (result) {
+      case Result.PutDone putDone -> response.setPut(put(putDone));
+      case Result.Deleted deleted -> response.setDeleteRange(deleted(deleted));
+      case Result.Found found -> response.setRange(range(found.range()));
+      case Result.Updated updated -> response.setUpdate(updated(updated));
+      case Result.TxnDone txnDone -> response.setTxn(txn(txnDone));
+      default ->
         throw new IllegalArgumentException(
-            "no operation of a transaction has the result " + result.type());
+            "no operation of a transaction has the result " + result.getClass().getSimpleName());
     };
   }
 

@@ -9,7 +9,6 @@ import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.auth.StreamRights;
-import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeasePages;
 import io.quorate.client.placement.AuthView;
@@ -104,7 +103,7 @@ public final class AccessGuard {
         new KeyMapping(namespace),
         client.lockResolver(),
         client.placement().oracle());
-    delegate = new TxnDelegate(new InlineClient(client), memory.pool(RequestMemory.Part.RANGES));
+    delegate = new TxnDelegate(client, memory.pool(RequestMemory.Part.RANGES));
   }
 
   /** Returns whether the caller may speak for other clients. Without a key, anybody can. */

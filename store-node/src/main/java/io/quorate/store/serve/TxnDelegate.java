@@ -2,14 +2,13 @@ package io.quorate.store.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.Authorization;
-import io.quorate.client.Compare;
-import io.quorate.client.InlineClient;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.ReadMemory;
 import io.quorate.client.RefusedException;
 import io.quorate.client.RequestContext;
+import io.quorate.client.RequestOptions;
 import io.quorate.client.Txn;
-import io.quorate.client.TxnBuilder;
 import io.quorate.client.TxnOp;
-import io.quorate.client.TxnResult;
 import io.quorate.client.UnavailableException;
 import io.quorate.concurrent.Futures;
 import io.quorate.memory.MemoryPool;
@@ -28,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * @param client has all permissions
  * @param memory holds what the transactions read
  */
-record TxnDelegate(InlineClient client, MemoryPool memory) {
+record TxnDelegate(QuorateClient client, MemoryPool memory) {
   /** Bounds the reads of one transaction, so that its response fits into a message. */
   private static final long MAX_READ_BYTES = 16 << 20;
 
@@ -45,18 +44,19 @@ record TxnDelegate(InlineClient client, MemoryPool memory) {
           response,
           new RefusedException(RefusalCode.INVALID_ARGUMENT, "quorate: " + e.getMessage())));
     }
-    Reads reads = new Reads(
-        request.hasAuthRevision() ? new Admitted(request.getAuthRevision()) : Authorization.NONE);
-    TxnBuilder<CompletableFuture<TxnResult>> builder = client
-        .txn(reads)
-        .when(txn.compares().toArray(Compare[]::new))
-        .then(txn.success().toArray(TxnOp[]::new))
-        .otherwise(txn.failure().toArray(TxnOp[]::new));
+    Reads reads = new Reads();
+    RequestOptions options = RequestContext.INLINE
+        .withMemory(reads)
+        .withAuthorization(
+            request.hasAuthRevision()
+                ? new Admitted(request.getAuthRevision())
+                : Authorization.NONE)
+        .options();
     if (request.getTimeoutMs() > 0) {
-      builder.timeout(Duration.ofMillis(request.getTimeoutMs()));
+      options = options.withTimeout(Duration.ofMillis(request.getTimeoutMs()));
     }
-    return builder
-        .commit()
+    return client
+        .execute(new TxnOp.Nested(txn), options)
         .whenComplete((result, failure) -> reads.release())
         .thenApply(result -> response
             .setRevision(result.revision())
@@ -87,23 +87,12 @@ record TxnDelegate(InlineClient client, MemoryPool memory) {
   }
 
   /** The memory of one transaction. Reads may still arrive after it has failed. Thread-safe. */
-  private final class Reads implements RequestContext {
+  private final class Reads implements ReadMemory {
     @GuardedBy("this")
     private long reserved;
 
     @GuardedBy("this")
     private boolean released;
-
-    private final Authorization authorization;
-
-    Reads(Authorization authorization) {
-      this.authorization = authorization;
-    }
-
-    @Override
-    public Authorization authorization() {
-      return authorization;
-    }
 
     @Override
     public synchronized void add(long bytes) {

@@ -194,19 +194,19 @@ public final class LogCodec {
   }
 
   private static void write(ByteWriter out, Operation operation) {
-    switch (operation.type()) {
-      case PUT -> write(out, (Put) operation);
-      case UPDATE -> write(out, (Update) operation);
-      case APPEND -> ((Append) operation).write(out.putByte(APPEND));
-      case DELETE_RANGE -> write(out, (DeleteRange) operation);
-      case READ -> write(out.putByte(READ), ((Read) operation).query());
-      case BELOW_COMPACTED -> write(out, (BelowCompacted) operation);
-      case TXN -> write(out, (Txn) operation);
-      case RESTORE -> write(out, (Restore) operation);
-      case ERASE -> write(out, (Erase) operation);
-      case IMPORT -> ((Import) operation).write(out.putByte(IMPORT));
-      case LEASE -> ((LeaseCommand) operation).write(out);
-      case TRANSACTION -> ((TransactionCommand) operation).write(out);
+    switch (operation) {
+      case Put put -> write(out, put);
+      case Update update -> write(out, update);
+      case Append append -> append.write(out.putByte(APPEND));
+      case DeleteRange delete -> write(out, delete);
+      case Read read -> write(out.putByte(READ), read.query());
+      case BelowCompacted below -> write(out, below);
+      case Txn txn -> write(out, txn);
+      case Restore restore -> write(out, restore);
+      case Erase erase -> write(out, erase);
+      case Import keys -> keys.write(out.putByte(IMPORT));
+      case LeaseCommand lease -> lease.write(out);
+      case TransactionCommand step -> step.write(out);
     }
   }
 

@@ -1,16 +1,16 @@
 package io.quorate.client.store;
 
 /**
- * Kinds of requests that {@link SendPolicy} treats separately, since their round trips differ
+ * Groups of requests that {@link SendPolicy} treats separately, since their round trips differ
  * severalfold.
  */
-enum RequestKind {
+enum SendLane {
   GET,
   PUT,
   /** Never delayed. */
   OTHER;
 
-  static RequestKind of(StoreCall call) {
+  static SendLane of(StoreCall call) {
     if (call.isGet()) {
       return GET;
     }
