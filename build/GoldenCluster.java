@@ -24,7 +24,7 @@ import java.util.List;
 final class GoldenCluster {
   public static void main(String[] args) throws Exception {
     Path directory = Path.of(args[0]);
-    EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).splitKeys("m").dataDir(directory).start();
+    EmbeddedCluster cluster = EmbeddedCluster.builder().pds(1).stores(1).splitKeys("m").dataDir(directory).start();
     QuorateClient client = cluster.client();
     BlockingClient kv = client.blocking();
     // The creation waits for the feature level.

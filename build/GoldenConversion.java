@@ -21,7 +21,7 @@ final class GoldenConversion {
   private static final int[] CONVERTED = {0, 1, 3};
 
   public static void main(String[] args) throws Exception {
-    EmbeddedCluster.Builder builder = EmbeddedCluster.builder().stores(3).dataDir(Path.of(args[0]));
+    EmbeddedCluster.Builder builder = EmbeddedCluster.builder().pds(1).stores(3).dataDir(Path.of(args[0]));
     StoreEngineConfig slow = slowLimits();
     BiFunction<StoreConfig, MeterRegistry, StoreNode> starter = (config, metrics) -> StoreNode.start(config, metrics, slow);
     Method setter = EmbeddedCluster.Builder.class.getDeclaredMethod("storeStarter", BiFunction.class);

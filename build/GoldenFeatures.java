@@ -32,7 +32,7 @@ final class GoldenFeatures {
   public static void main(String[] args) throws Exception {
     Path copies = Path.of(args[1]);
     Path key = Files.writeString(Path.of("key"), "0123456789abcdef".repeat(4));
-    EmbeddedCluster cluster = EmbeddedCluster.builder()
+    EmbeddedCluster cluster = EmbeddedCluster.builder().pds(1)
         .stores(1).splitKeys("m").clusterKey(ClusterKey.read(key)).dataDir(Path.of(args[0])).start();
     QuorateClient client = cluster.client();
     awaitStoredCounters(cluster);

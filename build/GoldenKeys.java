@@ -15,7 +15,7 @@ final class GoldenKeys {
   private static final int KEYS = 5_000;
 
   public static void main(String[] args) {
-    try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(3).splitKeys("b", "c").dataDir(Path.of(args[0])).start()) {
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder().pds(1).stores(3).splitKeys("b", "c").dataDir(Path.of(args[0])).start()) {
       QuorateClient client = cluster.client();
       for (String prefix : new String[] {"a", "b", "c"}) {
         every(1, i -> client.put(utf8(prefix + i), utf8("first")));

@@ -44,14 +44,16 @@ final class Servers implements Nodes {
   private final NodePlan plan;
   private final StoreEngineConfig limits;
   private final int founders;
-  private final Map<Integer, StoreAddresses> addresses = new ConcurrentSkipListMap<>();
+  /** The addresses that the user's configuration receives at each start. */
+  private final Map<Integer, StoreAddresses> reserved = new ConcurrentSkipListMap<>();
+
+  private final Map<Integer, StoreAddresses> announced = new ConcurrentSkipListMap<>();
   private final Map<Integer, ServerNode> running = new ConcurrentSkipListMap<>();
 
   Servers(NodePlan plan, StoreEngineConfig limits) {
     this.plan = plan;
     this.limits = limits;
     founders = plan.stores() < 3 ? 1 : 3;
-    IntStream.rangeClosed(1, plan.stores()).forEach(this::reserveAddresses);
   }
 
   static boolean existIn(Path directory) {
@@ -62,20 +64,19 @@ final class Servers implements Nodes {
     return "server-" + server;
   }
 
-  private StoreAddresses reserveAddresses(int server) {
-    return addresses.computeIfAbsent(server, plan::newAddresses);
-  }
-
   /** The servers start together, since none finds a PD leader without the others. */
   @Override
   public void startAll(Duration timeout) {
+    List<StoreConfig> stores =
+        IntStream.rangeClosed(1, plan.stores()).mapToObj(this::storeConfig).toList();
     ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread::new);
     try {
       CompletionService<Boolean> starts = new ExecutorCompletionService<>(threads);
       CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
       for (int server = 1; server <= plan.stores(); server++) {
         CompletableFuture<Void> joined = new CompletableFuture<>();
-        var _ = starts.submit(startAfter(server, previous, joined));
+        var _ = starts.submit(
+            startAfter(server, config(server, stores.get(server - 1)), previous, joined));
         previous = joined;
       }
       awaitAll(starts, timeout);
@@ -88,11 +89,14 @@ final class Servers implements Nodes {
 
   /** A new store joins after the one before it, so that PD gives it the number of its server. */
   private Callable<Boolean> startAfter(
-      int server, CompletableFuture<Void> previous, CompletableFuture<Void> joined) {
+      int server,
+      ServerConfig config,
+      CompletableFuture<Void> previous,
+      CompletableFuture<Void> joined) {
     boolean isNew = !Files.exists(ServerDirectory.store(directory(server)));
     return () -> {
       try {
-        start(server, store -> {
+        start(server, config, store -> {
           if (isNew) {
             previous.join();
           }
@@ -136,24 +140,41 @@ final class Servers implements Nodes {
 
   @Override
   public void startStore(int store) {
-    start(store, Supplier::get);
+    start(store, config(store, storeConfig(store)), Supplier::get);
   }
 
-  private void start(int server, Function<Supplier<StoreNode>, StoreNode> startStore) {
-    running.put(server, ServerNode.start(config(server), plan.meters().get(), startStore));
+  private void start(
+      int server, ServerConfig config, Function<Supplier<StoreNode>, StoreNode> startStore) {
+    running.put(server, ServerNode.start(config, plan.meters().get(), startStore));
   }
 
   private Path directory(int server) {
     return plan.directory().resolve(name(server));
   }
 
-  private ServerConfig config(int server) {
-    StoreAddresses own = reserveAddresses(server);
-    Function<List<Endpoint>, StoreConfig> stores =
-        pds -> plan.store(announced(own), pds, ServerDirectory.store(directory(server)));
-    StoreConfig store = stores.apply(List.of(Endpoint.parse(own.peer().toString())));
-    List<ListenAddress> clients =
-        new ArrayList<>(List.of(new ListenAddress(own.client(), store.security().clients())));
+  /** Applies the user's changes once for each start, and records the resulting addresses. */
+  private StoreConfig storeConfig(int server) {
+    StoreAddresses offered = reserved.computeIfAbsent(server, plan::newAddresses);
+    StoreConfig store = plan.store(
+        offered,
+        List.of(Endpoint.parse(offered.peer().toString())),
+        ServerDirectory.store(directory(server)));
+    StoreAddresses own = store.addresses();
+    HostPort client = own.advertisedClient().orElse(own.client());
+    HostPort peer = own.advertisedPeer().orElse(own.peer());
+    if (client.port() == 0 || peer.port() == 0) {
+      throw new IllegalArgumentException(
+          "a server must know its ports before it starts: choose them, or build the cluster with pds(1)");
+    }
+    announced.put(server, StoreAddresses.of(client, peer));
+    return store.withAddresses(new StoreAddresses(
+        own.client(), own.peer(), Optional.of(client), Optional.of(peer), own.clientKeepAlive()));
+  }
+
+  private ServerConfig config(int server, StoreConfig store) {
+    StoreAddresses own = addresses(server);
+    List<ListenAddress> clients = new ArrayList<>(
+        List.of(new ListenAddress(store.addresses().client(), store.security().clients())));
     if (server <= founders && plan.ports().base() != 0) {
       clients.add(new ListenAddress(pdAddress(server), store.security().clients()));
     }
@@ -166,19 +187,14 @@ final class Servers implements Nodes {
             .addClientUrls("http://" + own.client())
             .build(),
         clients,
-        List.of(new ListenAddress(own.peer(), store.security().peers())),
+        List.of(new ListenAddress(store.addresses().peer(), store.security().peers())),
         Optional.empty(),
-        stores,
+        store::withPd,
         limits,
-        directory -> plan.pd(PlacementConfig.defaults(directory)),
+        plan.pd(PlacementConfig.defaults(directory(server)))::withDataDir,
         Map.of(),
-        // No other cluster can call these ports, since its servers would have run in this process.
+        // Its servers start together, so none replaces one that an existing cluster still calls.
         Duration.ZERO);
-  }
-
-  private static StoreAddresses announced(StoreAddresses own) {
-    return new StoreAddresses(
-        own.client(), own.peer(), Optional.of(own.client()), Optional.of(own.peer()));
   }
 
   private ClusterSettings cluster(StoreAddresses own) {
@@ -242,7 +258,7 @@ final class Servers implements Nodes {
 
   @Override
   public StoreAddresses addresses(int store) {
-    return Optional.ofNullable(addresses.get(store)).orElseThrow();
+    return Optional.ofNullable(announced.get(store)).orElseThrow();
   }
 
   @Override

@@ -259,6 +259,10 @@ public record StoreConfig(
     return with(builder -> builder.requestLog = logged);
   }
 
+  public StoreConfig withPd(List<Endpoint> placementDrivers) {
+    return with(builder -> builder.pd = placementDrivers);
+  }
+
   public StoreConfig withAddresses(StoreAddresses listening) {
     return with(builder -> builder.addresses =
         listening.withClientKeepAlive(listening.clientKeepAlive().or(addresses::clientKeepAlive)));
@@ -273,6 +277,7 @@ public record StoreConfig(
   /** Mutable copy of the configuration. Not thread-safe; used within one call. */
   private final class Builder {
     private StoreAddresses addresses = StoreConfig.this.addresses;
+    private List<Endpoint> pd = StoreConfig.this.pd;
     private Map<String, String> labels = StoreConfig.this.labels;
     private Duration pdTimeout = StoreConfig.this.pdTimeout;
     private Duration shutdownTimeout = StoreConfig.this.shutdownTimeout;

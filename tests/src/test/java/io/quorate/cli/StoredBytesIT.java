@@ -40,6 +40,7 @@ class StoredBytesIT {
     Path store = directory.resolve("store-1");
     Path pd = directory.resolve("pd-1");
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .splitKeys("m")
         .clusterKey(ClusterKey.random())

@@ -82,6 +82,7 @@ class FindingLeadersIT {
 
   private EmbeddedCluster startWithProxiedStores() {
     return EmbeddedCluster.builder()
+        .pds(1)
         .configureStores(config -> {
           List<Integer> ports = FreePorts.take(2);
           return config.withAddresses(new StoreAddresses(

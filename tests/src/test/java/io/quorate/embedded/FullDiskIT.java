@@ -71,8 +71,8 @@ class FullDiskIT {
     cluster = EmbeddedCluster.builder()
         .splitKeys("m")
         .configureStores(config -> config.withSpace(SpaceConfig.defaults()
-            .withReader(data ->
-                new DiskSpace(100 * GB, AVAILABLE.getOrDefault(data.getFileName(), 50 * GB)))))
+            .withReader(data -> new DiskSpace(
+                100 * GB, AVAILABLE.getOrDefault(data.getParent().getFileName(), 50 * GB)))))
         .start();
     client = cluster.client().blocking();
     first =
@@ -113,7 +113,7 @@ class FullDiskIT {
 
   /** Fills the disk of a store and waits until both regions reject puts. */
   private static void fill(int store) {
-    AVAILABLE.put(Path.of("store-" + store), 0L);
+    AVAILABLE.put(Path.of("server-" + store), 0L);
     for (String key : List.of("a/full", "z/full")) {
       Awaitility.await()
           .atMost(Duration.ofSeconds(20))

@@ -32,6 +32,7 @@ class NamespaceRecoveryIT {
   void aNamespaceKeepsItsKeysAndStaysClosedWhenThePlacementDataIsLost(@TempDir Path directory) {
     AtomicReference<String> rebuild = new AtomicReference<>("");
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .clusterKey(ClusterKey.random())
         .dataDir(directory)

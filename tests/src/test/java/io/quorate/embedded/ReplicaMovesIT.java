@@ -76,7 +76,7 @@ class ReplicaMovesIT {
         Writer writer = new Writer(cluster)) {
       Awaitility.await().atMost(TIMEOUT).until(() -> writer.written.get() > 50);
       cluster.killStore(2);
-      delete(directory.resolve("store-2"));
+      delete(directory.resolve("server-2"));
       // Use another store number: PD reserves the address of the lost store until that is retired.
       cluster.startStore(4);
       assertThat(cluster.store(4).orElseThrow().identity().store()).isEqualTo(new StoreId(4));

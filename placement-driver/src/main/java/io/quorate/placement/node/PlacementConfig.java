@@ -242,6 +242,10 @@ public record PlacementConfig(
     });
   }
 
+  public PlacementConfig withDataDir(Path directory) {
+    return with(builder -> builder.dataDir = directory);
+  }
+
   public PlacementConfig withListen(String listenOn) {
     return withMember(memberId, listenOn, advertise, members);
   }
@@ -352,6 +356,7 @@ public record PlacementConfig(
     private String listen = PlacementConfig.this.listen;
     private String advertise = PlacementConfig.this.advertise;
     private Map<Long, String> members = PlacementConfig.this.members;
+    private Path dataDir = PlacementConfig.this.dataDir;
     private int bootstrapStores = PlacementConfig.this.bootstrapStores;
     private List<Bytes> splitKeys = PlacementConfig.this.splitKeys;
     private Duration electionTimeout = PlacementConfig.this.electionTimeout;

@@ -351,6 +351,7 @@ class UnfinishedRestoreIT {
   void clusterStaysClosedThroughARebuildOfPd(@TempDir Path directory) {
     AtomicBoolean rebuilds = new AtomicBoolean();
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .dataDir(directory)
         .configurePds(config -> rebuilds.get() ? config.withRebuild("first") : config)
