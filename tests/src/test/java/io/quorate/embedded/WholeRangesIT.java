@@ -14,6 +14,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
@@ -126,6 +127,43 @@ class WholeRangesIT {
               .join()
               .count())
           .isEqualTo(KEYS + 1);
+      awaitNoLocks();
+    }
+  }
+
+  @Test
+  void aTransactionDeletesMoreKeysThanItCouldLock() throws Exception {
+    KeyRange range = KeyRange.prefix(utf8("d/"));
+    List<Bytes> keys = load("d/", KEYS);
+    Bytes bucket = utf8("h/bucket");
+    Bytes note = utf8("c/note");
+    long before = client.put(bucket, Bytes.EMPTY).join().revision();
+    List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
+    var watch = client.watch(
+        KeyRange.ALL,
+        WatchOptions.DEFAULT.from(before + 1),
+        update -> events.addAll(update.events()));
+    try (watch) {
+      TxnResult result = client
+          .txn()
+          .when(Compare.exists(bucket))
+          .then(
+              TxnOp.put(note, Bytes.EMPTY),
+              TxnOp.delete(range, DeleteOptions.DEFAULT),
+              TxnOp.range(range, RangeOptions.DEFAULT),
+              TxnOp.delete(bucket))
+          .commit()
+          .join();
+      assertThat(((DeleteResult) result.results().get(1)).deleted()).isEqualTo(KEYS);
+      assertThat(((RangeResult) result.results().get(2)).kvs()).isEmpty();
+      assertThat(client.count(range).join()).isZero();
+      await().atMost(TIMEOUT).until(() -> events.size() >= KEYS + 2);
+      assertThat(events).allMatch(event -> event.revision() == result.revision());
+      assertThat(events.stream().map(WatchEvent::key).toList())
+          .isEqualTo(Stream.of(List.of(note), keys, List.of(bucket))
+              .flatMap(List::stream)
+              .toList());
+      client.delete(note).join();
       awaitNoLocks();
     }
   }

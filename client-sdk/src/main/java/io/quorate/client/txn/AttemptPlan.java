@@ -1,6 +1,5 @@
 package io.quorate.client.txn;
 
-import io.quorate.client.KeyValue;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
@@ -9,7 +8,9 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  *
  * @param direct results of plain reads by position of the operation
  * @param readSet ranges that must not change before the commit
+ * @param firstSubs the first sub-revision of each large deletion, by its place
  */
 record AttemptPlan(
     StartReads reads,
@@ -27,7 +29,9 @@ record AttemptPlan(
     StartState state,
     Map<Integer, RangeResult> direct,
     List<KeyRange> readSet,
-    List<KeyWrite> writes) {
+    List<KeyWrite> writes,
+    LargeDeletions large,
+    Map<Integer, Integer> firstSubs) {
 
   /**
    * Reads what the compares and then the chosen branches need. Fails if these cannot be executed.
@@ -38,15 +42,26 @@ record AttemptPlan(
   }
 
   static CompletableFuture<AttemptPlan> of(TxnPath path, StartReads reads, StartState state) {
-    TxnReads needed = TxnReads.ofPath(path);
+    return of(path, LargeDeletions.NONE, reads, state);
+  }
+
+  static CompletableFuture<AttemptPlan> of(
+      TxnPath path, LargeDeletions large, StartReads reads, StartState state) {
+    TxnReads needed = TxnReads.ofPath(path, large);
     return ConflictException.accessing(reads.fetch(needed, state), needed::readSet)
         .thenApply(direct -> {
           Optional<RefusedException> refused = TxnRun.check(path, state);
           if (refused.isPresent()) {
             throw refused.get();
           }
-          TxnRun.Ran ran =
-              TxnRun.run(path, state, direct, reads.start(), Map.of(), reads.requests()::newId);
+          TxnRun.Ran ran = TxnRun.run(
+              path,
+              state,
+              direct,
+              reads.start(),
+              large,
+              TxnRun.Evaluated.NOTHING,
+              reads.requests()::newId);
           List<KeyRange> readSet = needed.readSet(direct);
           ReadSet read = new ReadSet(readSet);
           List<KeyWrite> writes = ran.writes().stream()
@@ -54,7 +69,8 @@ record AttemptPlan(
                   ? write.asBlind()
                   : write)
               .toList();
-          return new AttemptPlan(reads, path, state, direct, readSet, writes);
+          return new AttemptPlan(
+              reads, path, state, direct, readSet, writes, large, ran.firstSubs());
         });
   }
 
@@ -73,8 +89,8 @@ record AttemptPlan(
     if (writes.stream().map(KeyWrite::key).noneMatch(contended)) {
       return writes;
     }
-    ReadSet read =
-        new ReadSet(Stream.concat(readSet.stream(), TxnReads.ofPath(path).whole().keySet().stream())
+    ReadSet read = new ReadSet(
+        Stream.concat(readSet.stream(), TxnReads.ofPath(path, large).whole().keySet().stream())
             .toList());
     return writes.stream()
         .map(write ->
@@ -82,12 +98,21 @@ record AttemptPlan(
         .toList();
   }
 
+  /** Returns the large deletions by their places. */
+  Map<Integer, RangeDeletion.Ranges> deletions() {
+    Map<Integer, RangeDeletion.Ranges> all = new TreeMap<>();
+    firstSubs.forEach((place, sub) -> all.put(
+        place,
+        new RangeDeletion.Ranges(
+            Objects.requireNonNull(large.byPlace().get(place)), sub, large.subsEach())));
+    return all;
+  }
+
   /**
    * Returns the response for the commit revision, or for the start revision if nothing is written.
-   *
-   * @param updated the versions that blind updates have written
    */
-  TxnResult result(long revision, Map<Bytes, KeyValue> updated) {
-    return TxnRun.run(path, state, direct, revision, updated, () -> Bytes.EMPTY).result();
+  TxnResult result(long revision, TxnRun.Evaluated evaluated) {
+    return TxnRun.run(path, state, direct, revision, large, evaluated, () -> Bytes.EMPTY)
+        .result();
   }
 }

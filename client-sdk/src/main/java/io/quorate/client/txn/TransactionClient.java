@@ -279,9 +279,9 @@ public final class TransactionClient {
   /**
    * Commits an etcd-style transaction over several regions.
    *
-   * @param context receives the size of everything that is read; if it throws, nothing is written
+   * @param caller receives the size of everything that is read; if it throws, nothing is written
    */
-  public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, RequestContext context) {
+  public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, RequestContext caller) {
     return requests
         .limits(RequestLimits.forOperations(TxnRules.operations(txn)), deadlineNanos)
         .thenCompose(allowed -> {
@@ -289,9 +289,42 @@ public final class TransactionClient {
           return refused.isPresent()
               ? CompletableFuture.failedFuture(refused.get())
               : admit(deadlineNanos)
-                  .thenCompose(first -> firstAttempt(
-                      txn, first.with(context.authorization()), deadlineNanos, context));
+                  .thenCompose(first ->
+                      firstAttempt(txn, first.with(caller.authorization()), deadlineNanos, caller))
+                  .exceptionallyCompose(failure -> mayLockRanges(txn, failure)
+                      ? admit(deadlineNanos)
+                          .thenCompose(first -> lockingRanges(
+                              txn, first.with(caller.authorization()), deadlineNanos, caller))
+                      : CompletableFuture.failedFuture(failure));
         });
+  }
+
+  private static boolean mayLockRanges(Txn txn, Throwable failure) {
+    return Futures.cause(failure) instanceof RefusedException refused
+        && refused.isTooLarge()
+        && txn.operations()
+            .anyMatch(op -> op instanceof TxnOp.Delete delete
+                && !delete.range().isSingle()
+                && !delete.options().previous());
+  }
+
+  /** Runs a transaction whose deletions are too large for a lock on each key. */
+  private CompletableFuture<TxnResult> lockingRanges(
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext caller) {
+    return startRevision(attempt, deadlineNanos).thenCompose(start -> {
+      Attempt started = attempt.at(start);
+      StartReads reads =
+          reads(start, _ -> attempt.number() <= YIELDING_ATTEMPTS, deadlineNanos, caller);
+      StartState state = new StartState();
+      return AttemptPlan.choosePath(txn, reads, state)
+          .thenCompose(path -> AttemptPlan.of(path, LargeDeletions.of(path), reads, state))
+          .thenCompose(plan -> execute(plan, started, CompletableFuture.allOf()))
+          .exceptionallyCompose(failure -> again(
+              started,
+              failure,
+              deadlineNanos,
+              next -> lockingRanges(txn, next, deadlineNanos, caller)));
+    });
   }
 
   /**
@@ -300,17 +333,17 @@ public final class TransactionClient {
    * compares fail.
    */
   private CompletableFuture<TxnResult> firstAttempt(
-      Txn txn, Attempt attempt, long deadlineNanos, RequestContext context) {
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext caller) {
     long known = requests.newestKnown();
     if (known == 0 || limits.attempts() == 1 || !Speculation.isConditionalWrite(txn)) {
-      return attempt(txn, attempt, deadlineNanos, context);
+      return attempt(txn, attempt, deadlineNanos, caller);
     }
     CompletableFuture<Long> current = requests.current(deadlineNanos);
     return speculation
-        .guess(txn, reads(known, range -> true, deadlineNanos, context))
+        .guess(txn, reads(known, range -> true, deadlineNanos, caller))
         .thenCompose(guess -> {
           if (guess.isEmpty()) {
-            return attemptAt(current, txn, attempt, deadlineNanos, context);
+            return attemptAt(current, txn, attempt, deadlineNanos, caller);
           }
           Attempt started = attempt.at(known);
           return execute(guess.get().plan(), started, guess.get().confirmed())
@@ -318,7 +351,7 @@ public final class TransactionClient {
                   started,
                   refusalAsConflict(failure),
                   deadlineNanos,
-                  next -> attempt(txn, next, deadlineNanos, context)));
+                  next -> attempt(txn, next, deadlineNanos, caller)));
         });
   }
 
@@ -330,8 +363,8 @@ public final class TransactionClient {
   }
 
   private CompletableFuture<TxnResult> attempt(
-      Txn txn, Attempt attempt, long deadlineNanos, RequestContext context) {
-    return attemptAt(requests.current(deadlineNanos), txn, attempt, deadlineNanos, context);
+      Txn txn, Attempt attempt, long deadlineNanos, RequestContext caller) {
+    return attemptAt(requests.current(deadlineNanos), txn, attempt, deadlineNanos, caller);
   }
 
   private CompletableFuture<TxnResult> attemptAt(
@@ -339,14 +372,14 @@ public final class TransactionClient {
       Txn txn,
       Attempt attempt,
       long deadlineNanos,
-      RequestContext context) {
+      RequestContext caller) {
     return endOnFailure(current, attempt).thenCompose(start -> {
       Attempt started = attempt.at(start);
       boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
-      return AttemptPlan.of(txn, reads(start, range -> yields, deadlineNanos, context))
+      return AttemptPlan.of(txn, reads(start, range -> yields, deadlineNanos, caller))
           .thenCompose(plan -> execute(plan, started, CompletableFuture.allOf()))
           .exceptionallyCompose(failure -> again(
-              started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, context)));
+              started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, caller)));
     });
   }
 
@@ -363,13 +396,14 @@ public final class TransactionClient {
 
   private CompletableFuture<DeleteResult> deleteAll(
       KeyRange range, Attempt attempt, long deadlineNanos) {
+    var all = new RangeDeletion.Ranges(List.of(range), 0, Integer.MAX_VALUE);
     return startRevision(attempt, deadlineNanos)
-        .thenCompose(start -> ConflictException.accessing(
-                new RangeDeletion(context, range, deadlineNanos).run(attempt, start),
-                () -> List.of(range))
-            .thenApply(deleted -> {
+        .thenCompose(start -> new RangeDeletion(context, Map.of(0, all), deadlineNanos)
+            .run(attempt, start, List.of(), List.of())
+            .thenApply(done -> {
               retryBackoff.onCommitted(attempt);
-              return deleted;
+              return new DeleteResult(
+                  done.commit().revision(), done.deleted().getOrDefault(0, 0L), List.of());
             })
             .exceptionallyCompose(failure -> again(
                 attempt.at(start),
@@ -381,19 +415,31 @@ public final class TransactionClient {
   private CompletableFuture<TxnResult> execute(
       AttemptPlan plan, Attempt attempt, CompletableFuture<Void> condition) {
     StartReads reads = plan.reads();
-    if (plan.writes().isEmpty()) {
+    if (plan.writes().isEmpty() && plan.large().isEmpty()) {
       retryBackoff.end(attempt);
-      return CompletableFuture.completedFuture(plan.result(reads.start(), Map.of()));
+      return CompletableFuture.completedFuture(
+          plan.result(reads.start(), TxnRun.Evaluated.NOTHING));
     }
     Optional<RefusedException> tooMuch = committer.check(plan.writes());
     if (tooMuch.isPresent()) {
       return CompletableFuture.failedFuture(tooMuch.get());
     }
+    if (!plan.large().isEmpty()) {
+      return new RangeDeletion(context, plan.deletions(), reads.deadlineNanos())
+          .run(attempt, reads.start(), plan.writes(), plan.readSet())
+          .thenCompose(done -> {
+            retryBackoff.onCommitted(attempt);
+            return readUpdated(done.commit(), reads, plan.writes())
+                .thenApply(updated -> plan.result(
+                    done.commit().revision(), new TxnRun.Evaluated(updated, done.deleted())));
+          });
+    }
     List<KeyWrite> writes = plan.writes(key -> committer.isHot(attempt, key));
     return committer
         .commit(attempt, reads.start(), writes, plan.readSet(), condition, reads.deadlineNanos())
         .thenCompose(done -> readUpdated(done, reads, writes)
-            .thenApply(updated -> plan.result(done.revision(), updated)));
+            .thenApply(
+                updated -> plan.result(done.revision(), new TxnRun.Evaluated(updated, Map.of()))));
   }
 
   /** Reads the numbers that the blind updates of a committed transaction have written. */

@@ -42,19 +42,23 @@ final class TxnReads {
   private final List<KeyRange> writtenBefore = new ArrayList<>();
   private int place;
 
-  private TxnReads() {}
+  private final LargeDeletions large;
+
+  private TxnReads(LargeDeletions large) {
+    this.large = large;
+  }
 
   /** Returns the reads for the evaluation of the compares. */
   static TxnReads ofCompares(Txn txn) {
-    TxnReads reads = new TxnReads();
+    TxnReads reads = new TxnReads(LargeDeletions.NONE);
     TxnPath.compares(
         txn, compare -> reads.need(compare.range(), compare.target() == Compare.Target.VALUE));
     return reads;
   }
 
   /** Returns the reads for the execution of the path. */
-  static TxnReads ofPath(TxnPath path) {
-    TxnReads reads = new TxnReads();
+  static TxnReads ofPath(TxnPath path, LargeDeletions large) {
+    TxnReads reads = new TxnReads(large);
     path.evaluated(compare -> reads.addToReadSet(compare.range()));
     path.forEach(reads::collect);
     return reads;
@@ -98,6 +102,13 @@ final class TxnReads {
     }
   }
 
+  private void readRemainder(KeyRange range, boolean values) {
+    for (KeyRange piece : large.remainder(range, place)) {
+      need(piece, values);
+      addToReadSet(piece);
+    }
+  }
+
   private void collect(TxnOp op) {
     if (TxnRules.keepsDeadline(op)) {
       op.ranges(key -> need(key, /* values= */ false));
@@ -115,8 +126,9 @@ final class TxnReads {
       need(KeyRange.single(update.key()), /* values= */ true);
       writtenBefore.add(KeyRange.single(update.key()));
     } else if (op instanceof TxnOp.Delete delete) {
-      need(delete.range(), delete.options().previous());
-      addToReadSet(delete.range());
+      if (!large.isAt(place)) {
+        readRemainder(delete.range(), delete.options().previous());
+      }
       writtenBefore.add(delete.range());
     } else if (op instanceof TxnOp.Range read) {
       collect(read);
@@ -134,8 +146,7 @@ final class TxnReads {
       return;
     }
     if (writtenBefore.stream().anyMatch(range -> range.overlaps(read.range()))) {
-      addToReadSet(read.range());
-      need(
+      readRemainder(
           read.range(),
           !options.countOnly() && (!options.keysOnly() || options.target() == SortTarget.VALUE));
     } else if (!options.count() && PartialRead.suits(read.range(), options)) {

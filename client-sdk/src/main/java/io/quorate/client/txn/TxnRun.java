@@ -11,10 +11,12 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,19 +31,24 @@ final class TxnRun {
   private final StartState state;
   private final Map<Integer, RangeResult> direct;
   private final long revision;
-  private final Map<Bytes, KeyValue> updated;
+  private final LargeDeletions large;
+  private final Evaluated evaluated;
   private final Supplier<Bytes> ids;
   private final OwnWrites own = new OwnWrites();
   private final List<KeyWrite> writes = new ArrayList<>();
+  private final Map<Integer, Integer> firstSubs = new HashMap<>();
   private int place;
+  private int sub;
 
   private TxnRun(
       StartState state,
       Map<Integer, RangeResult> direct,
       long revision,
-      Map<Bytes, KeyValue> updated,
+      LargeDeletions large,
+      Evaluated evaluated,
       Supplier<Bytes> ids) {
-    this.updated = updated;
+    this.large = large;
+    this.evaluated = evaluated;
     this.ids = ids;
     this.state = state;
     this.direct = direct;
@@ -52,15 +59,25 @@ final class TxnRun {
    * Result of an execution.
    *
    * @param writes ordered by {@link KeyWrite#sub}
+   * @param firstSubs the first sub-revision of each large deletion, by its place
    */
-  record Ran(TxnResult result, List<KeyWrite> writes) {}
+  record Ran(TxnResult result, List<KeyWrite> writes, Map<Integer, Integer> firstSubs) {}
+
+  /**
+   * The results that only the commit determines.
+   *
+   * @param updated the versions that blind updates have written
+   * @param deleted the number of keys of each large deletion, by its place
+   */
+  record Evaluated(Map<Bytes, KeyValue> updated, Map<Integer, Long> deleted) {
+    static final Evaluated NOTHING = new Evaluated(Map.of(), Map.of());
+  }
 
   /**
    * Executes a path whose reads are available.
    *
    * @param direct results of plain reads by position of the operation
    * @param revision revision of the writes
-   * @param updated the versions that blind updates have written
    * @param ids returns unique bytes
    */
   static Ran run(
@@ -68,11 +85,12 @@ final class TxnRun {
       StartState state,
       Map<Integer, RangeResult> direct,
       long revision,
-      Map<Bytes, KeyValue> updated,
+      LargeDeletions large,
+      Evaluated evaluated,
       Supplier<Bytes> ids) {
-    TxnRun run = new TxnRun(state, direct, revision, updated, ids);
+    TxnRun run = new TxnRun(state, direct, revision, large, evaluated, ids);
     TxnResult result = run.run(path);
-    return new Ran(result, run.writes);
+    return new Ran(result, run.writes, run.firstSubs);
   }
 
   /** Returns the error if the path cannot be executed on the state before it. */
@@ -112,7 +130,7 @@ final class TxnRun {
       return update(update);
     }
     if (op instanceof TxnOp.Append append) {
-      writes.add(KeyWrite.append(append, revision, ids.get(), writes.size()));
+      writes.add(KeyWrite.append(append, revision, ids.get(), sub++));
       return new AppendResult(revision, SequentialKeys.of(append.prefix(), revision));
     }
     if (op instanceof TxnOp.Delete delete) {
@@ -121,8 +139,7 @@ final class TxnRun {
     TxnOp.Range read = (TxnOp.Range) op;
     RangeResult found = direct.get(place);
     if (found == null) {
-      return RangeSelection.of(
-          own.over(read.range(), state.in(read.range())), read.options(), revision);
+      return RangeSelection.of(visible(read.range()), read.options(), revision);
     }
     // A partial read has fetched one key beyond its limit.
     long limit = read.options().limit();
@@ -130,6 +147,15 @@ final class TxnRun {
     return limit > 0 && found.kvs().size() > limit
         ? new RangeResult(shown, found.kvs().subList(0, (int) limit), true, found.count())
         : new RangeResult(shown, found.kvs(), found.more(), found.count());
+  }
+
+  /** Returns the keys of a range after the operations so far. */
+  private List<KeyValue> visible(KeyRange range) {
+    return own.over(
+        range,
+        large.remainder(range, place).stream()
+            .flatMap(piece -> state.in(piece).stream())
+            .toList());
   }
 
   private Optional<KeyValue> newest(Bytes key) {
@@ -142,7 +168,7 @@ final class TxnRun {
     own.put(after);
     writes.add(KeyWrite.put(
         after,
-        writes.size(),
+        sub++,
         put.options().keepDeadline() && before.isPresent(),
         put.options().ignoreLease()));
 
@@ -150,19 +176,24 @@ final class TxnRun {
   }
 
   private NumberResult update(TxnOp.Update update) {
-    KeyValue written = updated.get(update.key());
+    KeyValue written = evaluated.updated().get(update.key());
     Optional<KeyValue> before = newest(update.key());
     KeyValue after = written == null ? TxnRules.updated(update, before, revision) : written;
     own.put(after);
-    writes.add(KeyWrite.evaluating(update.key(), update, writes.size()));
+    writes.add(KeyWrite.evaluating(update.key(), update, sub++));
     return new NumberResult(revision, NumberChange.parse(after.value()).orElseThrow());
   }
 
   private DeleteResult delete(TxnOp.Delete delete) {
-    List<KeyValue> toDelete = own.over(delete.range(), state.in(delete.range()));
+    if (large.isAt(place)) {
+      firstSubs.put(place, sub);
+      sub += large.subsEach();
+      return new DeleteResult(revision, evaluated.deleted().getOrDefault(place, 0L), List.of());
+    }
+    List<KeyValue> toDelete = visible(delete.range());
     for (KeyValue kv : toDelete) {
       own.delete(kv.key());
-      writes.add(new KeyWrite(kv.key(), null, 0, writes.size()));
+      writes.add(new KeyWrite(kv.key(), null, 0, sub++));
     }
     return new DeleteResult(
         revision, toDelete.size(), delete.options().previous() ? toDelete : List.of());

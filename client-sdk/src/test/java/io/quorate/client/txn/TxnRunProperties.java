@@ -54,7 +54,8 @@ class TxnRunProperties {
     StartState state = new StartState();
     fetch(TxnReads.ofCompares(txn), state, keyspace, start);
     TxnPath path = TxnPath.of(txn, state::meets);
-    Map<Integer, RangeResult> direct = fetch(TxnReads.ofPath(path), state, keyspace, start);
+    Map<Integer, RangeResult> direct =
+        fetch(TxnReads.ofPath(path, LargeDeletions.NONE), state, keyspace, start);
     if (TxnRun.check(path, state).isPresent()) {
       return;
     }
@@ -162,6 +163,13 @@ class TxnRunProperties {
 
   private static TxnRun.Ran run(
       TxnPath path, StartState state, Map<Integer, RangeResult> direct, long revision) {
-    return TxnRun.run(path, state, direct, revision, Map.of(), () -> Bytes.EMPTY);
+    return TxnRun.run(
+        path,
+        state,
+        direct,
+        revision,
+        LargeDeletions.NONE,
+        TxnRun.Evaluated.NOTHING,
+        () -> Bytes.EMPTY);
   }
 }
