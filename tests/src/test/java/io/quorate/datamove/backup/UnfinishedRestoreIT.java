@@ -266,6 +266,21 @@ class UnfinishedRestoreIT {
   }
 
   @Test
+  void restoreFailsAndStaysClosedIfItsFinalCountFindsAForeignKey() {
+    try (EmbeddedCluster cluster = start();
+        QuorateClient intruder = CopyClients.ofAnyRun(cluster.client())) {
+      Source disturbed =
+          new Source(900, () -> intruder.put(Bytes.utf8("foreign"), Bytes.EMPTY).join());
+
+      assertThatThrownBy(restore(disturbed, cluster.client())::run)
+          .isInstanceOf(BackupException.class)
+          .hasMessageContaining("the backup has " + KEYS + " keys, the cluster has " + (KEYS + 1));
+
+      assertSdkIsRefused(cluster.client());
+    }
+  }
+
+  @Test
   void barrierOfAKilledRepetitionClosesNoLiveCluster() {
     try (EmbeddedCluster cluster = start()) {
       QuorateClient client = cluster.client();
