@@ -6,6 +6,8 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.Split;
 import io.quorate.region.serve.RegionHost;
+import io.quorate.store.StoreIds;
+import io.quorate.store.StoreNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
@@ -29,12 +32,12 @@ final class Disturbance {
     this.cluster = cluster;
   }
 
+  private Stream<StoreNode> stores() {
+    return IntStream.rangeClosed(1, 3).mapToObj(cluster::store).flatMap(Optional::stream);
+  }
+
   List<RegionHost> leaders() {
-    return IntStream.rangeClosed(1, 3)
-        .mapToObj(cluster::store)
-        .flatMap(Optional::stream)
-        .flatMap(store -> Engines.of(store).led().stream())
-        .toList();
+    return stores().flatMap(store -> Engines.of(store).led().stream()).toList();
   }
 
   RegionHost leaderOf(Bytes key) {
@@ -64,7 +67,7 @@ final class Disturbance {
       return true;
     }
     int replicas = whole.peers().size();
-    long last = cluster.client().placement().allocateIds(replicas + 1).join();
+    long last = StoreIds.allocate(stores().findAny().orElseThrow(), replicas + 1);
     List<Long> replicaIds =
         LongStream.rangeClosed(1, replicas).mapToObj(i -> last - i).toList();
     Split.NewRegion newRegion = new Split.NewRegion(at, new RegionId(last), replicaIds);

@@ -39,6 +39,7 @@ class SilentNetworkIT {
   @BeforeAll
   static void start() {
     cluster = EmbeddedCluster.builder()
+        .pds(1)
         .configurePds(SilentNetworkIT::behindProxy)
         .configureStores(SilentNetworkIT::behindProxies)
         .start();

@@ -24,6 +24,7 @@ class GivenUpPeersIT {
   void aStoreThatStartsKnowsTheGivenUpStoresBeforeItsFirstHeartbeat() {
     AtomicReference<StoreConfig> config = new AtomicReference<>();
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .pds(1)
         .configureStores(each -> config.updateAndGet(last -> each))
         .start()) {
       PlacementClient admin = cluster.client().placement();
