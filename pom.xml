@@ -20,11 +20,13 @@
     <module>gateway</module>
     <module>store-node</module>
     <module>server</module>
+    <module>history-checker</module>
     <module>embedded</module>
     <module>console</module>
     <module>datamove</module>
     <module>cli</module>
     <module>bench</module>
+    <module>lab</module>
     <module>spring-boot-starter</module>
     <module>shaded</module>
     <module>bom</module>
@@ -131,6 +133,8 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-lab</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-history-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

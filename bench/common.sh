@@ -43,6 +43,13 @@ needs_etcd() {
   export PATH=$directory:$PATH
 }
 
+# needs_lab: lets the release that $QUORATE names run the soaks and experiments of this checkout, which is built if necessary.
+needs_lab() {
+  [ ! -d "$(dirname "$quorate")/lab" ] || return 0
+  export QUORATE_LAB=${QUORATE_LAB:-$bench/..}
+  [ -d "$QUORATE_LAB/lab/target/lib" ] || "$QUORATE_LAB/quorate" bench --help >/dev/null
+}
+
 # until_true SECONDS WHAT COMMAND…: runs the command twice per second until it succeeds.
 until_true() {
   local seconds=$1 what=$2 i
@@ -105,7 +112,7 @@ start_ycsb() {
   local descriptor
   declare -gA ycsb_pids ycsb_requests ycsb_results
   mkfifo "$1.requests" "$1.results"
-  "$quorate" bench ycsb run "${@:2}" --raw --operations 0 -p status.interval=1000000 -p workload=io.quorate.bench.ycsb.WindowedWorkload \
+  "$quorate" bench ycsb run "${@:2}" --raw --operations 0 -p status.interval=1000000 -p workload=io.quorate.lab.ycsb.WindowedWorkload \
     -p "windows.requests=$1.requests" -p "windows.results=$1.results" >"$1.log" 2>&1 &
   # shellcheck disable=SC2034 # the scripts that source this file read it
   ycsb_pids[$1]=$!

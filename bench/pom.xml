@@ -9,7 +9,7 @@
   </parent>
   <artifactId>quorate-bench</artifactId>
   <name>Quorate bench</name>
-  <description>The commands quorate bench and quorate soak: benchmarks, soaks and the fault injector. No server loads them.</description>
+  <description>The benchmarks for users: quorate bench ycsb, chart, load and control-plane. No server loads them.</description>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
@@ -20,7 +20,6 @@
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
@@ -28,15 +27,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <proc combine.self="override"/>
-          <annotationProcessorPaths>
-            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -52,7 +42,7 @@
                 <include>io/quorate/bench/ycsb/Record*.class</include>
                 <include>io/quorate/bench/ycsb/YcsbBinding.class</include>
                 <include>io/quorate/bench/ycsb/UpdateRule*.class</include>
-                <include>io/quorate/bench/setup/UnaryCall*.class</include>
+                <include>io/quorate/bench/setup/Endpoints*.class</include>
               </includes>
             </configuration>
           </execution>
@@ -65,8 +55,7 @@
           <execution>
             <id>launcher-class-path</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeGroupIds>org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson,org.apache.commons</includeGroupIds>
-              <excludeArtifactIds>commons-lang3</excludeArtifactIds>
+              <includeGroupIds>site.ycsb,org.apache.htrace,org.codehaus.jackson</includeGroupIds>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>

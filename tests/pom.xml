@@ -39,6 +39,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-lab</artifactId><scope>test</scope></dependency>
     <!-- Tests unpack its archive. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <!-- Tests build applications with the shaded jars, which must not be on their own class path. -->

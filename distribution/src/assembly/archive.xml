@@ -39,13 +39,10 @@
         <exclude>software.amazon.awssdk:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
         <exclude>org.apache.kafka:*</exclude>
-        <exclude>org.openjdk.jmh:*</exclude>
-        <exclude>net.sf.jopt-simple:*</exclude>
         <exclude>site.ycsb:*</exclude>
         <exclude>org.apache.htrace:*</exclude>
         <exclude>org.codehaus.jackson:*</exclude>
         <exclude>io.quorate:quorate-bench</exclude>
-        <exclude>org.apache.commons:commons-math3</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -58,13 +55,10 @@
         <include>software.amazon.awssdk:*</include>
         <include>org.reactivestreams:*</include>
         <include>org.apache.kafka:*</include>
-        <include>org.openjdk.jmh:*</include>
-        <include>net.sf.jopt-simple:*</include>
         <include>site.ycsb:*</include>
         <include>org.apache.htrace:*</include>
         <include>org.codehaus.jackson:*</include>
         <include>io.quorate:quorate-bench</include>
-        <include>org.apache.commons:commons-math3</include>
       </includes>
     </dependencySet>
   </dependencySets>

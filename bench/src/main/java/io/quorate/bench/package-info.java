@@ -1,7 +1,4 @@
-/**
- * Benchmarks as commands: YCSB, closed-loop load, scaling, cost of many Raft groups, and
- * micro-benchmarks.
- */
+/** Benchmarks for users: YCSB, closed-loop load, and the load of Kubernetes. */
 @NullMarked
 package io.quorate.bench;
 

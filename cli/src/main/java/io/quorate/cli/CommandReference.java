@@ -33,7 +33,7 @@ final class CommandReference {
   static String page(CommandLine root) {
     StringBuilder page = new StringBuilder(HEAD);
     for (Group group : Group.values()) {
-      if (group != Group.TESTS) {
+      if (group != Group.BENCHMARKS && group != Group.FAULT_TESTS) {
         page.append("\n## " + group.title() + "\n\n| command | purpose |\n|---|---|\n");
         group.in(root.getCommandSpec()).stream()
             .flatMap(command -> Stream.concat(Stream.of(command), below(command.commandLine())))

@@ -104,32 +104,22 @@ final class Commands {
       Map.entry("auth", AuthCommand.class),
       Map.entry("completion", CompletionCommand.class));
 
-  /** Commands of the module bench, by class name: the launcher adds that module only for them. */
-  private static final List<Map.Entry<String, String>> TOOLS = List.of(
-      Map.entry("soak", "io.quorate.soak.command.SoakCommand"),
-      Map.entry("soak-watch", "io.quorate.soak.command.SoakWatchCommand"),
-      Map.entry("soak-lease", "io.quorate.soak.command.SoakLeaseCommand"),
-      Map.entry("soak-faults", "io.quorate.soak.command.SoakFaultsCommand"),
-      Map.entry("bench", "io.quorate.bench.BenchCommand"));
-
   private Commands() {}
 
   static List<String> names() {
-    return Stream.concat(ALL.stream(), TOOLS.stream()).map(Map.Entry::getKey).toList();
+    return Stream.concat(
+            ALL.stream().map(Map.Entry::getKey), Tools.available().names().stream())
+        .toList();
   }
 
   /** Builds the commands whose names are wanted, and adds them to the root. */
-  static void addTo(CommandLine root, Predicate<String> wanted) {
+  static void addTo(CommandLine root, Predicate<String> wanted, Tools tools) {
     for (Map.Entry<String, Class<?>> command : ALL) {
       if (wanted.test(command.getKey())) {
         root.addSubcommand(command.getKey(), command.getValue());
       }
     }
-    for (Map.Entry<String, String> tool : TOOLS) {
-      if (wanted.test(tool.getKey())) {
-        root.addSubcommand(tool.getKey(), load(tool.getValue()));
-      }
-    }
+    tools.addTo(root, wanted);
     if (wanted.test("rehearse")) {
       // For the launcher; it is not listed.
       root.addSubcommand(RehearsalCommand.class);
@@ -143,15 +133,6 @@ final class Commands {
       CommandLine pd = Objects.requireNonNull(root.getSubcommands().get("pd"));
       ScheduleOptions.addTo(pd);
       PdMemberCommands.addTo(pd);
-    }
-  }
-
-  private static Class<?> load(String tool) {
-    try {
-      return Class.forName(tool);
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(
-          tool + " is not on the class path; start the command with the launcher 'quorate'", e);
     }
   }
 }

@@ -28,7 +28,8 @@ final class GroupedHelp extends Help {
     COPIES("Backup and migration", "backup|restore|verify|archive|changes|mirror|migrate"),
     /** All commands that are in no other group. */
     OPERATIONS("Operations", ""),
-    TESTS("Benchmarks and fault tests", "bench|soak.*");
+    BENCHMARKS("Benchmarks", "bench"),
+    FAULT_TESTS("Fault tests", "soak.*");
 
     private final String title;
     private final String names;
@@ -127,8 +128,9 @@ final class GroupedHelp extends Help {
                 .put(name, help));
     return createHeading("%nMeasure your cluster:%n")
         + commandList(usual)
-        + createHeading("%nFor work on Quorate itself:%n")
-        + commandList(others);
+        + (others.isEmpty()
+            ? ""
+            : createHeading("%nFor work on Quorate itself:%n") + commandList(others));
   }
 
   @Override

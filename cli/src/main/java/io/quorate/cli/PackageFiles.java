@@ -16,7 +16,7 @@ public final class PackageFiles {
 
   /** The text of each file, by its path in the archive. */
   static Map<String, String> texts() {
-    CommandLine root = Quorate.commandLine();
+    CommandLine root = Quorate.commandLineOfRelease();
     Map<String, String> texts = new TreeMap<>();
     for (OptionReference.Server server : OptionReference.Server.values()) {
       texts.put("conf/" + server.command() + ".properties", OptionReference.file(root, server));

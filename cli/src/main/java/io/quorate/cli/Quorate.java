@@ -183,7 +183,12 @@ public final class Quorate implements Runnable {
 
   /** Returns the command line with all commands. */
   static CommandLine commandLine() {
-    return commandLine(name -> true);
+    return commandLine(name -> true, Tools.available());
+  }
+
+  /** Returns the command line with the commands that a release has. */
+  static CommandLine commandLineOfRelease() {
+    return commandLine(name -> true, Tools.OF_RELEASE);
   }
 
   /** Builds only the named command, unless the arguments ask for a list of all. */
@@ -191,12 +196,12 @@ public final class Quorate implements Runnable {
     String first = arguments.isEmpty() ? "" : arguments.get(0);
     return first.equals("completion") || (first.startsWith("-") && !isVersionRequest(arguments))
         ? commandLine()
-        : commandLine(first::equals);
+        : commandLine(first::equals, Tools.available());
   }
 
-  private static CommandLine commandLine(Predicate<String> wanted) {
+  private static CommandLine commandLine(Predicate<String> wanted, Tools tools) {
     CommandLine root = new CommandLine(new Quorate());
-    Commands.addTo(root, wanted);
+    Commands.addTo(root, wanted, tools);
 
     return root.setUsageHelpAutoWidth(true)
         .setHelpFactory(NotationOptions::help)

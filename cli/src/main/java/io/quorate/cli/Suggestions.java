@@ -83,6 +83,10 @@ public final class Suggestions {
     if (word.startsWith("-")) {
       return;
     }
+    if (depth == 0 && Tools.isInCheckout(word)) {
+      throw new IllegalArgumentException(
+          "'" + word + "' needs a checkout of Quorate's sources: run './quorate " + word + "' there");
+    }
     Optional<String> replacement = depth > 0
         ? Optional.empty()
         : Optional.ofNullable(COMMANDS.get(
@@ -93,6 +97,9 @@ public final class Suggestions {
         .or(() -> closest(word, known)
             .map(name -> ": did you mean '" + spec.qualifiedName() + " " + name + "'?"))
         .orElse(depth == 0 ? "" : ": use one of " + String.join(", ", known));
+    if (spec.name().equals("bench") && Tools.available().equals(Tools.OF_RELEASE)) {
+      advice += "; further benchmarks need a checkout of Quorate's sources";
+    }
     throw new IllegalArgumentException("unknown command '" + word + "'" + advice + seeHelp(spec));
   }
 

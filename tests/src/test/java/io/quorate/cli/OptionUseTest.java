@@ -38,7 +38,7 @@ class OptionUseTest {
   void everyOptionInTheHelpIsRead() {
     JavaClasses classes = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
-        .importPackages("io.quorate.cli", "io.quorate.bench", "io.quorate.soak");
+        .importPackages("io.quorate.cli", "io.quorate.bench", "io.quorate.lab", "io.quorate.soak");
     List<String> wrong = new ArrayList<>();
     int checked = 0;
     for (CommandSpec command : CommandReference.below(Quorate.commandLine()).toList()) {
@@ -94,7 +94,7 @@ class OptionUseTest {
         .that()
         // Like the soaks, these start their own clusters.
         .resideOutsideOfPackages(
-            "..cli.local", "..bench.duet", "..bench.failover", "..bench.network")
+            "..cli.local", "..lab.duet", "..lab.failover", "..lab.network")
         .and()
         .doNotBelongToAnyOf(ConnectionOptions.class)
         .should()
@@ -102,7 +102,7 @@ class OptionUseTest {
             target(owner(type(QuorateClient.class))).and(target(nameMatching("open|connect"))))
         .check(new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.quorate.cli", "io.quorate.bench"));
+            .importPackages("io.quorate.cli", "io.quorate.bench", "io.quorate.lab"));
   }
 
   @Test

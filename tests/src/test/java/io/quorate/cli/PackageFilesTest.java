@@ -54,7 +54,7 @@ class PackageFilesTest {
   @Test
   void referenceListsTheCommandsOfThisBuild() throws Exception {
     Path file = PAGE.resolveSibling("commands.md");
-    String page = CommandReference.page(Quorate.commandLine());
+    String page = CommandReference.page(Quorate.commandLineOfRelease());
     if (Boolean.getBoolean(UPDATE)) {
       Files.writeString(file, page);
     }
@@ -111,7 +111,7 @@ class PackageFilesTest {
   void completionKnowsCommandsAndOptions() {
     assertThat(PackageFiles.texts().get("completion/quorate"))
         .contains("region", "--data-dir")
-        .doesNotContain("soak-faults");
+        .doesNotContain("soak", "fenced-lock");
     assertThat(PackageFiles.texts().get("completion/_quorate")).startsWith("#compdef quorate\n");
   }
 }

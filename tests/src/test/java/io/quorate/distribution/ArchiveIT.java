@@ -67,17 +67,30 @@ class ArchiveIT {
   void jarsOfToolsAreApartAndUnusedOnesAreAbsent() throws Exception {
     List<String> files = files().stream().map(Path::toString).toList();
     for (String tool :
-        List.of("jmh-core", "kafka-clients", "s3-", "jackson-core-asl", "quorate-bench")) {
+        List.of("kafka-clients", "s3-", "jackson-core-asl", "quorate-bench")) {
       assertThat(files)
           .anyMatch(file -> file.startsWith("lib/tools/" + tool))
           .noneMatch(file -> file.startsWith("lib/" + tool));
     }
-    assertThat(files).noneMatch(file -> file.matches(".*/(bolt|hessian|netty-all)-.*"));
+    assertThat(files).noneMatch(file -> file.matches(".*/(bolt|hessian|netty-all|jmh|quorate-lab|quorate-history)-.*"));
     for (String list : List.of("THIRD-PARTY.txt", "sbom.json")) {
       assertThat(archive.root().resolve(list))
           .content()
           .contains("jraft-core", "kafka-clients")
-          .doesNotContain("junit-jupiter-engine");
+          .doesNotContain("junit-jupiter-engine", "jmh-core", "quorate-lab", "quorate-history");
+    }
+  }
+
+  @Test
+  void soaksAndExperimentsNeedACheckout() throws Exception {
+    assertThat(archive.quorate("--help").output()).contains("  bench ").doesNotContain("soak");
+    assertThat(archive.quorate("bench", "--help").output())
+        .contains("  ycsb", "  chart", "  load", "  control-plane")
+        .doesNotContain("growth", "For work on Quorate itself");
+    for (String line : List.of("soak --dir nowhere", "soak-watch", "bench growth")) {
+      UnpackedArchive.Ended ended = archive.quorate(line.split(" ", -1));
+      assertThat(ended.exitCode()).as(line).isEqualTo(2);
+      assertThat(ended.output().lines()).singleElement().asString().contains("a checkout of");
     }
   }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 class ApiLineTest {
   private static final Set<String> UNPUBLISHED =
-      Set.of("bench", "cli", "console", "examples", "server");
+      Set.of("bench", "cli", "console", "examples", "history-checker", "lab", "server");
   private static final String API = "Api";
   private static final String INTERNAL = "Internal";
 

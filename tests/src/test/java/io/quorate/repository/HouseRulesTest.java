@@ -60,7 +60,7 @@ class HouseRulesTest {
       List<List<T>> \\w+ = new|Consumer<List<T>> \\w+\\x3b; Batcher
       (class|record) \\w*Found(ing|er); FoundingGuard
       (class|record) \\w*Soak(Runner|Driver); SoakRunner
-      (?s)^package io.quorate.bench.*(new Semaphore|parkNanos); LoadGenerator
+      (?s)^package io.quorate.(bench|lab).*(new Semaphore|parkNanos); LoadGenerator
       """)
   void eachJobHasOneMechanism(String pattern, String mechanism) throws IOException {
     Pattern another = Pattern.compile(pattern);

@@ -47,7 +47,7 @@ class PlainLanguageTest {
   private static final Path KEPT_NAMES = Path.of("src/test/resources/kept-names.txt");
 
   /** Excluded from the check of messages: the tools for tests are not part of the product. */
-  private static final Pattern TEST_TOOLS = Pattern.compile("^bench/|/check/");
+  private static final Pattern TEST_TOOLS = Pattern.compile("^(lab|history-checker)/");
 
   @Test
   void messagesUseStandardTerms() throws IOException {

@@ -31,11 +31,11 @@ public final class DataSet {
           "Keys of about 85 bytes with a common prefix, like those of Kubernetes, instead of 23.")
   private boolean longKeys;
 
-  int keys() {
+  public int keys() {
     return keys;
   }
 
-  byte[] key(int number) {
+  public byte[] key(int number) {
     return ((longKeys ? LONG_PREFIX : "") + LoadCommand.keyText(number))
         .getBytes(StandardCharsets.UTF_8);
   }
@@ -44,7 +44,7 @@ public final class DataSet {
    * Returns a value that cannot be compressed. It starts with the number of its key, if it is long
    * enough.
    */
-  byte[] value(int number, SplittableRandom random) {
+  public byte[] value(int number, SplittableRandom random) {
     byte[] bytes = new byte[valueBytes];
     random.nextBytes(bytes);
     return valueBytes < Integer.BYTES
@@ -62,19 +62,10 @@ public final class DataSet {
    * Returns a function that draws numbers of keys: uniformly, or with YCSB's zipfian distribution.
    */
   ToIntFunction<SplittableRandom> distribution(boolean zipfian) {
-    return zipfian ? Zipfian.of(keys) : random -> random.nextInt(keys);
-  }
-
-  /**
-   * A class of its own, since the rehearsal loads the options of all benchmarks without YCSB's
-   * jars.
-   */
-  private static final class Zipfian {
-    private Zipfian() {}
-
-    static ToIntFunction<SplittableRandom> of(int keys) {
-      ScrambledZipfianGenerator numbers = new ScrambledZipfianGenerator(keys);
-      return random -> numbers.nextValue().intValue();
+    if (!zipfian) {
+      return random -> random.nextInt(keys);
     }
+    ScrambledZipfianGenerator numbers = new ScrambledZipfianGenerator(keys);
+    return _ -> numbers.nextValue().intValue();
   }
 }

@@ -1,4 +1,4 @@
-/** Closed-loop load through the Java SDK, measured like the peers in bench/peers. */
+/** Closed-loop load through the Java SDK, through etcd's API, or through another system's client. */
 @NullMarked
 package io.quorate.bench.load;
 

@@ -1,4 +1,4 @@
-/** Shared by several benchmarks: measurement options and temporary directories. */
+/** Shared by several benchmarks: options, temporary directories, and connections to etcd's API. */
 @NullMarked
 package io.quorate.bench.setup;
 

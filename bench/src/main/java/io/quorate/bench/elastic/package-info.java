@@ -1,8 +1,0 @@
-/**
- * Benchmarks of scaling: balance of a cluster, and the effect of splits and leader transfers on
- * writes.
- */
-@NullMarked
-package io.quorate.bench.elastic;
-
-import org.jspecify.annotations.NullMarked;

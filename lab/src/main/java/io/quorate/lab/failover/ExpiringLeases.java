@@ -1,0 +1,82 @@
+package io.quorate.lab.failover;
+
+import com.google.protobuf.ByteString;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
+import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.LeaseGrantRequest;
+import io.quorate.proto.etcd.LeaseGrpc;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.mvcc.Event;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Grants a lease with one key each second, renews none, and records when their keys are deleted.
+ * Thread-safe.
+ */
+final class ExpiringLeases {
+  private static final Duration TTL = Duration.ofSeconds(15);
+  private static final String PREFIX = "lease/";
+
+  private final EtcdClient client;
+  private final Map<ByteString, Long> due = new ConcurrentHashMap<>();
+  private final Map<ByteString, Long> deleted = new ConcurrentHashMap<>();
+  private final LoadGenerator generator = new LoadGenerator(64);
+
+  ExpiringLeases(EtcdClient client) {
+    this.client = client;
+  }
+
+  ExpiringLeases start() {
+    client.watch(PREFIX, 0, event -> {
+      if (event.getType() == Event.EventType.DELETE) {
+        deleted.put(event.getKv().getKey(), System.nanoTime());
+      }
+    });
+    generator.start(Schedule.atRate(1), this::grant);
+    return this;
+  }
+
+  private CompletableFuture<?> grant(long number) {
+    ByteString key = ByteString.copyFromUtf8(PREFIX + number);
+    return client
+        .call(
+            LeaseGrpc.getLeaseGrantMethod(),
+            LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build())
+        .thenCompose(lease -> {
+          long end = System.nanoTime() + TTL.toNanos();
+          return client
+              .call(
+                  KVGrpc.getPutMethod(),
+                  PutRequest.newBuilder().setKey(key).setLease(lease.getID()).build())
+              .thenRun(() -> due.put(key, end));
+        })
+        .exceptionally(notCounted -> null);
+  }
+
+  /** Forgets the leases so far. A transfer of the leadership may have extended them. */
+  void reset() {
+    due.clear();
+    deleted.clear();
+  }
+
+  /**
+   * Returns the longest delay in milliseconds of a lease that should have ended by a time. One that
+   * still exists counts until now.
+   */
+  double longestDelay(long until) {
+    long now = System.nanoTime();
+    return due.entrySet().stream()
+        .filter(lease -> lease.getValue() < until)
+        .mapToDouble(lease -> (deleted.getOrDefault(lease.getKey(), now) - lease.getValue()) / 1e6)
+        .max()
+        .orElse(Double.NaN);
+  }
+
+  void stop() throws InterruptedException {
+    generator.stop();
+  }
+}
