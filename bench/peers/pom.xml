@@ -17,7 +17,6 @@
   <modules>
     <module>load</module>
     <module>rhea</module>
-    <module>grpc</module>
   </modules>
 
   <properties>
@@ -28,9 +27,6 @@
     <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <rheakv.version>1.3.15.bugfix</rheakv.version>
-    <jetcd.version>0.8.7</jetcd.version>
-    <!-- As ours. -->
-    <grpc.version>1.86.0</grpc.version>
     <ycsb.version>0.17.0</ycsb.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
   </properties>

@@ -81,7 +81,7 @@ public final class ControlPlane implements LoadGenerator.Request, AutoCloseable 
   public static ControlPlane start(List<String> addresses, ControlPlaneOptions options)
       throws InterruptedException {
     options.check();
-    Endpoints endpoints = new Endpoints(addresses);
+    Endpoints endpoints = Endpoints.plain(addresses, Duration.ofMinutes(1));
     try {
       ControlPlane plane = new ControlPlane(endpoints, options);
       plane.createNodes();

@@ -1,5 +1,7 @@
 package io.quorate.bench.load;
 
+import io.quorate.bench.ycsb.EtcdStore;
+import java.io.IOException;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.generator.ProcessCost;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "load",
     description =
-        "Closed-loop puts or linearizable gets through the Java SDK, or through another system's client.",
+        "Closed-loop puts or linearizable gets through the Java SDK, etcd's API, or another system's client.",
     mixinStandardHelpOptions = true)
 public final class LoadCommand implements Callable<Integer> {
   private static final int PROBES = 16;
@@ -66,7 +68,7 @@ public final class LoadCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "put",
       description =
-          "One or more of load (put every key once), import (the same by BulkImport), put, get, range of 100 keys, quiet-range (compacts all history, then reads 100 keys with the count of a hundredth of all), and with --db watch (put until its event arrives) (default ${DEFAULT-VALUE}).")
+          "One or more of load (put every key once), import (the same by BulkImport), put, get, range of 100 keys, quiet-range (compacts all history, then reads 100 keys with the count of a hundredth of all), and with --etcd watch (put until its event arrives) (default ${DEFAULT-VALUE}).")
   List<String> operations = List.of();
 
   @Option(
@@ -136,6 +138,13 @@ public final class LoadCommand implements Callable<Integer> {
   long readySeconds;
 
   @Option(
+      names = "--etcd",
+      paramLabel = "HOST:PORT,…",
+      description = "Use etcd's API at these addresses, of etcd or of Quorate, instead of the SDK.")
+  @Nullable
+  String etcd;
+
+  @Option(
       names = "--db",
       description = "Class of a client in bench/peers, to measure another system.")
   @Nullable
@@ -161,12 +170,14 @@ public final class LoadCommand implements Callable<Integer> {
     List<Operation> chosen = operations.stream()
         .map(name -> Operation.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')))
         .toList();
-    if (chosen.contains(binding == null ? Operation.WATCH : Operation.IMPORT)) {
-      throw new IllegalArgumentException(
-          "--op watch needs --db, and --op import does not go with it");
+    if (etcd != null && binding != null) {
+      throw new IllegalArgumentException("choose --etcd or --db");
     }
-    if (binding != null && chosen.contains(Operation.QUIET_RANGE)) {
-      throw new IllegalArgumentException("--op quiet-range does not go with --db");
+    if (etcd == null && chosen.contains(Operation.WATCH)) {
+      throw new IllegalArgumentException("--op watch needs --etcd");
+    }
+    if (!usesSdk() && (chosen.contains(Operation.IMPORT) || chosen.contains(Operation.QUIET_RANGE))) {
+      throw new IllegalArgumentException("--op import and --op quiet-range need the SDK: omit --etcd and --db");
     }
     if (binding == null && !(properties.isEmpty() && bindingPath.isEmpty())) {
       throw new IllegalArgumentException("--property and --db-path need --db");
@@ -175,9 +186,7 @@ public final class LoadCommand implements Callable<Integer> {
       // The libraries of other systems print to standard output, which is reserved for the results.
       System.setOut(System.err);
     }
-    try (AsyncStore store = binding == null
-        ? new AsyncStore.Sdk(target.open())
-        : AsyncStore.of(new YcsbBinding(binding, bindingPath, List.of(), properties))) {
+    try (AsyncStore store = connect()) {
       KeyRequests requests = new KeyRequests(store, data, zipfian);
       if (readySeconds > 0) {
         awaitReady(requests);
@@ -197,6 +206,17 @@ public final class LoadCommand implements Callable<Integer> {
       System.setOut(out);
     }
     return failed ? 1 : 0;
+  }
+
+  private boolean usesSdk() {
+    return etcd == null && binding == null;
+  }
+
+  private AsyncStore connect() throws IOException, ReflectiveOperationException {
+    if (binding != null) {
+      return AsyncStore.of(new YcsbBinding(binding, bindingPath, List.of(), properties));
+    }
+    return etcd == null ? new AsyncStore.Sdk(target.open()) : new EtcdStore(etcd, target);
   }
 
   /** Puts keys from the whole key space until each put succeeds. All ranges have a leader then. */
@@ -262,7 +282,7 @@ public final class LoadCommand implements Callable<Integer> {
       long errors = requests.createAll(load);
       recorded.finish();
       failed |= errors > maxErrors;
-      if (measurement.json() && (binding != null || !measurement.pids().isEmpty())) {
+      if (measurement.json() && (!usesSdk() || !measurement.pids().isEmpty())) {
         System.err.println(recorded.summary());
         print(start.result("load", inFlight, data.keys() - errors, errors, recorded.latency()), 0);
       } else {

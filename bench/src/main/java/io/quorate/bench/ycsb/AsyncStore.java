@@ -47,7 +47,7 @@ public interface AsyncStore extends AutoCloseable {
 
   /** Puts a key. Completes when a watch of all keys returns the event. */
   default CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
-    throw new UnsupportedOperationException("use 'quorate bench watch' for the SDK's watches");
+    throw new UnsupportedOperationException("only etcd's API measures watches: add --etcd");
   }
 
   @Override

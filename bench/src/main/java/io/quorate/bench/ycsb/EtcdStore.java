@@ -1,11 +1,29 @@
 package io.quorate.bench.ycsb;
 
+import io.grpc.stub.StreamObserver;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.etcd.LeaseGrantRequest;
+import io.quorate.proto.etcd.LeaseGrantResponse;
+import io.quorate.proto.etcd.LeaseGrpc;
+import io.quorate.proto.etcd.LeaseKeepAliveRequest;
+import io.quorate.proto.etcd.MaintenanceGrpc;
+import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.proto.etcd.mvcc.Event;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.quorate.bench.setup.UnaryCall;
+import io.quorate.bench.setup.Endpoints;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.cli.option.Passwords;
 import io.quorate.client.migration.EtcdChannel;
@@ -36,51 +54,38 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any server of etcd's API, through gRPC. Like etcd's own client, it has one connection per address
- * and uses them in turns. Reads are linearizable, and no request is repeated. Thread-safe.
+ * The client of etcd's API for all benchmarks and soaks. Reads are linearizable, and no request is
+ * repeated. Thread-safe.
  */
 public final class EtcdStore implements AsyncStore {
-  private final List<EtcdClient> clients = new ArrayList<>();
-  private final List<Channel> channels = new ArrayList<>();
-  private final AtomicInteger nextIndex = new AtomicInteger();
-  private final Duration timeout;
+  private static final Executor AFTER_PAUSE =
+      CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+
+  private final Endpoints endpoints;
+  private final AtomicBoolean watchesAll = new AtomicBoolean();
+  private final CompletableFuture<Boolean> watchOfAllCreated = new CompletableFuture<>();
+
+  /** By revision. An event may arrive before the response to its put. */
+  private final Map<Long, CompletableFuture<Boolean>> events = new ConcurrentHashMap<>();
+
+  /** @param endpoints closed with this client */
+  public EtcdStore(Endpoints endpoints) {
+    this.endpoints = endpoints;
+  }
 
   /** Connects, and logs in if the options name a user. */
   public EtcdStore(String addresses, ConnectionOptions options) {
-    if (!options.namespace().isEmpty()) {
-      throw new IllegalArgumentException("etcd's API selects a namespace by its port or by --user"
-          + " NAMESPACE/NAME: remove --namespace and QUORATE_NAMESPACE");
-    }
-    TransportConfig transport = options.transport().withIoThreads(1);
-    if (transport.tls().isEmpty() && addresses.contains("https://")) {
-      throw new IllegalArgumentException("'" + addresses + "' requires TLS: set --cacert");
-    }
-    Optional<EtcdClient.Login> login = Optional.of(options.login())
-        .filter(user -> !user.isEmpty())
-        .map(user ->
-            new EtcdClient.Login(Passwords.name(user), Passwords.of(user, Passwords.Source.USER)));
-    List<Endpoint> endpoints =
-        new ArrayList<>(Endpoint.parseList(addresses.replaceAll("https?://", "")));
-    this.timeout = options.timeout();
-    try {
-      for (int i = 0; i < endpoints.size(); i++) {
-        // A channel begins with the first address, and turns to the next when its server fails.
-        EtcdClient client = new EtcdClient(new EtcdChannel(endpoints, transport), login);
-        clients.add(client);
-        channels.add(client.request(channel -> channel));
-        Collections.rotate(endpoints, -1);
-      }
-    } catch (RuntimeException e) {
-      close();
-      throw e;
-    }
+    this(Endpoints.of(addresses, options));
   }
 
-  private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-    Channel channel = channels.get(Math.floorMod(nextIndex.getAndIncrement(), channels.size()));
-    CallOptions options =
-        CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    return UnaryCall.send(channel.newCall(method, options), request);
+  /** Connects without TLS and without a login. */
+  public EtcdStore(List<String> addresses, Duration timeout) {
+    this(Endpoints.plain(addresses, timeout));
+  }
+
+  /** Returns the connections, for requests that have no method here. */
+  public Endpoints endpoints() {
+    return endpoints;
   }
 
   private static ByteString bytes(byte[] own) {
@@ -91,13 +96,74 @@ public final class EtcdStore implements AsyncStore {
     return PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
   }
 
+  /** Completes with the revision of the put. */
   @Override
-  public CompletableFuture<?> put(byte[] key, byte[] value) {
-    return call(KVGrpc.getPutMethod(), putRequest(key, value));
+  public CompletableFuture<Long> put(byte[] key, byte[] value) {
+    return endpoints.call(KVGrpc.getPutMethod(), putRequest(key, value))
+        .thenApply(response -> response.getHeader().getRevision());
+  }
+
+  /** After the first call, all puts must use this method: other events would stay in memory. */
+  @Override
+  public CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
+    if (!watchesAll.getAndSet(true)) {
+      watch(KeyRange.ALL, 0, event -> eventAt(event.getKv().getModRevision()).complete(true), watchOfAllCreated);
+    }
+    return watchOfAllCreated
+        .thenCompose(_ -> put(key, value))
+        .thenCompose(revision -> eventAt(revision).thenRun(() -> events.remove(revision)));
+  }
+
+  private CompletableFuture<Boolean> eventAt(long revision) {
+    return events.computeIfAbsent(revision, _ -> new CompletableFuture<>());
+  }
+
+  /**
+   * Watches a range at the first server until this client is closed, and resumes after an error.
+   */
+  public void watch(KeyRange range, Consumer<Event> onEvent) {
+    watch(range, 0, onEvent, new CompletableFuture<>());
+  }
+
+  private void watch(
+      KeyRange range, long start, Consumer<Event> onEvent, CompletableFuture<Boolean> created) {
+    WatchRequest.Builder create = WatchRequest.newBuilder();
+    create
+        .getCreateRequestBuilder()
+        .setKey(EtcdClient.border(range.start()))
+        .setRangeEnd(EtcdClient.border(range.end()))
+        .setStartRevision(start);
+    WatchGrpc.newStub(endpoints.channel(0))
+        .watch(new StreamObserver<>() {
+          private long next = start;
+
+          @Override
+          public void onNext(WatchResponse response) {
+            created.complete(true);
+            for (Event event : response.getEventsList()) {
+              next = event.getKv().getModRevision() + 1;
+              onEvent.accept(event);
+            }
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            created.completeExceptionally(failure);
+            onCompleted();
+          }
+
+          @Override
+          public void onCompleted() {
+            if (!endpoints.isClosed()) {
+              AFTER_PAUSE.execute(() -> watch(range, next, onEvent, created));
+            }
+          }
+        })
+        .onNext(create.build());
   }
 
   private CompletableFuture<RangeResponse> read(byte[] key) {
-    return call(
+    return endpoints.call(
         KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(bytes(key)).build());
   }
 
@@ -122,7 +188,7 @@ public final class EtcdStore implements AsyncStore {
         .setRangeEnd(bytes(end))
         .setLimit(limit)
         .build();
-    return call(KVGrpc.getRangeMethod(), request)
+    return endpoints.call(KVGrpc.getRangeMethod(), request)
         .thenApply(found ->
             found.getKvsList().stream().map(kv -> kv.getValue().toByteArray()).toList());
   }
@@ -140,7 +206,7 @@ public final class EtcdStore implements AsyncStore {
           .addSuccess(
               RequestOp.newBuilder().setRequestPut(putRequest(key, change.apply(value(found)))))
           .build();
-      return call(KVGrpc.getTxnMethod(), request).thenApply(TxnResponse::getSucceeded);
+      return endpoints.call(KVGrpc.getTxnMethod(), request).thenApply(TxnResponse::getSucceeded);
     });
   }
 
@@ -148,17 +214,44 @@ public final class EtcdStore implements AsyncStore {
   public CompletableFuture<Boolean> delete(byte[] key) {
     DeleteRangeRequest request =
         DeleteRangeRequest.newBuilder().setKey(bytes(key)).build();
-    return call(KVGrpc.getDeleteRangeMethod(), request).thenApply(done -> done.getDeleted() > 0);
+    return endpoints.call(KVGrpc.getDeleteRangeMethod(), request).thenApply(done -> done.getDeleted() > 0);
+  }
+
+  /** Reads all keys, like {@code etcdctl get '' --prefix}. */
+  public CompletableFuture<RangeResponse> readAll(boolean keysOnly) {
+    ByteString unbounded = bytes(new byte[1]);
+    return endpoints.call(
+        KVGrpc.getRangeMethod(),
+        RangeRequest.newBuilder().setKey(unbounded).setRangeEnd(unbounded).setKeysOnly(keysOnly).build());
+  }
+
+  /** Completes with the id of a new lease. */
+  public CompletableFuture<Long> grant(long ttlSeconds) {
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+    return endpoints.call(LeaseGrpc.getLeaseGrantMethod(), request).thenApply(LeaseGrantResponse::getID);
+  }
+
+  /**
+   * Completes with whether the lease exists. On the wire, a stream with one request and one
+   * response equals a unary call.
+   */
+  public CompletableFuture<Boolean> keepAlive(long lease) {
+    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return endpoints.call(LeaseGrpc.getLeaseKeepAliveMethod(), request).thenApply(kept -> kept.getTTL() > 0);
+  }
+
+  public CompletableFuture<StatusResponse> status() {
+    return endpoints.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
   }
 
   /** Returns the number of members of the cluster. */
   CompletableFuture<Integer> members() {
-    return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+    return endpoints.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
         .thenApply(MemberListResponse::getMembersCount);
   }
 
   @Override
   public void close() {
-    clients.forEach(EtcdClient::close);
+    endpoints.close();
   }
 }

@@ -1,5 +1,8 @@
 package io.quorate.lab.failover;
 
+import io.quorate.bench.ycsb.EtcdStore;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import com.google.protobuf.ByteString;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.Schedule;
@@ -21,17 +24,17 @@ final class ExpiringLeases {
   private static final Duration TTL = Duration.ofSeconds(15);
   private static final String PREFIX = "lease/";
 
-  private final EtcdClient client;
+  private final EtcdStore client;
   private final Map<ByteString, Long> due = new ConcurrentHashMap<>();
   private final Map<ByteString, Long> deleted = new ConcurrentHashMap<>();
   private final LoadGenerator generator = new LoadGenerator(64);
 
-  ExpiringLeases(EtcdClient client) {
+  ExpiringLeases(EtcdStore client) {
     this.client = client;
   }
 
   ExpiringLeases start() {
-    client.watch(PREFIX, 0, event -> {
+    client.watch(KeyRange.prefix(Bytes.utf8(PREFIX)), event -> {
       if (event.getType() == Event.EventType.DELETE) {
         deleted.put(event.getKv().getKey(), System.nanoTime());
       }
@@ -43,15 +46,13 @@ final class ExpiringLeases {
   private CompletableFuture<?> grant(long number) {
     ByteString key = ByteString.copyFromUtf8(PREFIX + number);
     return client
-        .call(
-            LeaseGrpc.getLeaseGrantMethod(),
-            LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build())
+        .grant(TTL.toSeconds())
         .thenCompose(lease -> {
           long end = System.nanoTime() + TTL.toNanos();
-          return client
+          return client.endpoints()
               .call(
                   KVGrpc.getPutMethod(),
-                  PutRequest.newBuilder().setKey(key).setLease(lease.getID()).build())
+                  PutRequest.newBuilder().setKey(key).setLease(lease).build())
               .thenRun(() -> due.put(key, end));
         })
         .exceptionally(notCounted -> null);

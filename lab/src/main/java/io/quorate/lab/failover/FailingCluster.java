@@ -1,5 +1,7 @@
 package io.quorate.lab.failover;
 
+import io.quorate.bench.ycsb.EtcdStore;
+import java.util.concurrent.ThreadLocalRandom;
 import io.quorate.lab.servers.ServerProcesses;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
@@ -36,7 +38,7 @@ final class FailingCluster implements AutoCloseable {
   private final String faults;
   private final boolean quorate;
   private final Map<String, LightLoad> loads = new LinkedHashMap<>();
-  private final EtcdClient client;
+  private final EtcdStore client;
   private final ExpiringLeases leases;
   private Optional<QuorateClient> sdk = Optional.empty();
 
@@ -47,7 +49,7 @@ final class FailingCluster implements AutoCloseable {
     this.program = program;
     this.faults = faults;
     this.quorate = quorate;
-    this.client = new EtcdClient(List.of(servers.address(1), servers.address(2)));
+    this.client = new EtcdStore(List.of(servers.address(1), servers.address(2)), LightLoad.TIMEOUT);
     this.leases = new ExpiringLeases(client);
   }
 
@@ -76,7 +78,7 @@ final class FailingCluster implements AutoCloseable {
     awaitServers();
     loads.put(
         quorate ? "etcd's API" : "etcd",
-        new LightLoad(client, quorate ? data.regions() : 1, data.valueBytes()).start());
+        new LightLoad(new EtcdLoad(client), quorate ? data.regions() : 1, data.valueBytes()).start());
     if (quorate) {
       QuorateClient opened = QuorateClient.connect(servers.address(1) + "," + servers.address(2));
       sdk = Optional.of(opened);
@@ -109,23 +111,23 @@ final class FailingCluster implements AutoCloseable {
 
   /** Requests the transfer if the server does not lead etcd or PD. */
   private boolean isLeader(int server) {
-    try (EtcdClient target = new EtcdClient(List.of(servers.address(server)));
-        EtcdClient any = new EtcdClient(IntStream.range(0, ServerProcesses.INITIAL)
-            .mapToObj(servers::address)
-            .toList())) {
-      StatusResponse status = target
-          .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-          .join();
+    try (EtcdStore target = connect(server);
+        EtcdStore any = connect(ThreadLocalRandom.current().nextInt(ServerProcesses.INITIAL))) {
+      StatusResponse status = target.status().join();
       long member = status.getHeader().getMemberId();
       if (status.getLeader() != member) {
         // Only etcd's leader accepts it; a later call will choose that one.
-        any.call(
+        any.endpoints().call(
                 MaintenanceGrpc.getMoveLeaderMethod(),
                 MoveLeaderRequest.newBuilder().setTargetID(member).build())
             .join();
       }
       return status.getLeader() == member;
     }
+  }
+
+  private EtcdStore connect(int server) {
+    return new EtcdStore(List.of(servers.address(server)), LightLoad.TIMEOUT);
   }
 
   /** Requests the transfers of the regions that the server does not lead. */

@@ -1,5 +1,12 @@
 package io.quorate.lab.namespace;
 
+import io.grpc.stub.StreamObserver;
+import io.quorate.soak.time.Waits;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.bench.ycsb.EtcdStore;
 import com.google.protobuf.ByteString;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -20,7 +27,6 @@ import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthenticateRequest;
-import io.quorate.soak.etcd.EtcdCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +56,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class NamespacesCommand implements Callable<Integer> {
   private static final Bytes KEY = Bytes.utf8("k");
-  private static final ByteString SMALL = ByteString.copyFrom(new byte[256]);
+  private static final byte[] SMALL = new byte[256];
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int WATCHES = 50;
   private static final int LIMITED_RATE = 200;
 
@@ -87,7 +94,7 @@ public final class NamespacesCommand implements Callable<Integer> {
   String step = "";
 
   private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.named("client"));
-  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final List<EtcdStore> connected = new ArrayList<>();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -173,15 +180,15 @@ public final class NamespacesCommand implements Callable<Integer> {
   /** Keeps 50 watches and two puts a second on each port, by etcd's API. */
   private void busy() throws InterruptedException {
     List<String> keys = IntStream.range(0, WATCHES).mapToObj(i -> "key/" + i).toList();
-    List<EtcdCalls> tenants = IntStream.range(0, count).mapToObj(this::connect).toList();
+    List<EtcdStore> tenants = IntStream.range(0, count).mapToObj(this::connect).toList();
     LongAdder events = new LongAdder();
     try {
-      tenants.forEach(tenant -> tenant.countEvents(keys, events));
+      tenants.forEach(tenant -> countEvents(tenant, keys, events));
       LoadGenerator writers = new LoadGenerator(count)
           .start(
               Schedule.atRate(2.0 * count),
               blocking(number ->
-                  tenants.get(number % count).put(keys.get(number / count % WATCHES), SMALL)));
+                  put(tenants.get(number % count), keys.get(number / count % WATCHES), SMALL)));
       TimeUnit.SECONDS.sleep(seconds);
       long before = events.sum();
       LoadResult puts = measure(writers);
@@ -196,19 +203,49 @@ public final class NamespacesCommand implements Callable<Integer> {
           describe(puts.latency(), puts.errors()),
           events.sum() - before);
     } finally {
-      channels.forEach(ManagedChannel::shutdownNow);
+      connected.forEach(EtcdStore::close);
     }
   }
 
-  /** Connects to the port of a namespace, which need not be open yet. */
-  private EtcdCalls connect(int namespace) {
-    ManagedChannel channel = Grpc.newChannelBuilderForAddress(
-            "127.0.0.1", firstPort + namespace, InsecureChannelCredentials.create())
-        .directExecutor()
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .build();
-    channels.add(channel);
-    return new EtcdCalls(channel, Duration.ofMinutes(1), /* waitsForPort= */ true);
+  /** Connects to the port of a namespace, and waits until it is open. */
+  private EtcdStore connect(int namespace) {
+    EtcdStore client = new EtcdStore(List.of("127.0.0.1:" + (firstPort + namespace)), TIMEOUT);
+    connected.add(client);
+    Waits.retry(() -> client.status().join(), TIMEOUT);
+    return client;
+  }
+
+  private static void put(EtcdStore client, String key, byte[] value) {
+    client.put(Bytes.utf8(key).unsafeArray(), value).join();
+  }
+
+  /** Watches the keys on one stream, and counts their events. Blocks until the watches exist. */
+  private static void countEvents(EtcdStore tenant, List<String> keys, LongAdder events) {
+    CompletableFuture<Boolean> created = new CompletableFuture<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(tenant.endpoints().channel(0))
+        .watch(new StreamObserver<>() {
+          private int missing = keys.size();
+
+          @Override
+          public void onNext(WatchResponse response) {
+            events.add(response.getEventsCount());
+            if (response.getCreated() && --missing == 0) {
+              created.complete(true);
+            }
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            created.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+    keys.forEach(key -> stream.onNext(WatchRequest.newBuilder()
+        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+        .build()));
+    created.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   /** Fills a quota of 64 MiB at 1 MiB/s in the first namespace, and empties it. */
@@ -264,18 +301,18 @@ public final class NamespacesCommand implements Callable<Integer> {
    * a user web with the password secret.
    */
   private int neighbour() throws InterruptedException {
-    ByteString large = ByteString.copyFrom(new byte[1_000_000]);
+    byte[] large = new byte[1_000_000];
     AuthenticateRequest login = AuthenticateRequest.newBuilder()
         .setName(name(0) + "/web")
         .setPassword("secret")
         .build();
     try (QuorateClient operator = target.open();
         Session session = operator.namespace(name(1)).blocking().leases().session(5)) {
-      EtcdCalls noisy = connect(0);
-      EtcdCalls neighbour = connect(1);
-      IntStream.range(0, 100).forEach(i -> noisy.put("large/" + i, large));
+      EtcdStore noisy = connect(0);
+      EtcdStore neighbour = connect(1);
+      IntStream.range(0, 100).forEach(i -> put(noisy, "large/" + i, large));
       List<Runnable> requests =
-          List.of(() -> neighbour.put("k", SMALL), () -> neighbour.readAll(/* keysOnly= */ false));
+          List.of(() -> put(neighbour, "k", SMALL), () -> neighbour.readAll(/* keysOnly= */ false).join());
       LoadGenerator light = new LoadGenerator(4)
           .start(
               Schedule.atRate(100), blocking(number -> requests.get(number % 2).run()));
@@ -283,15 +320,15 @@ public final class NamespacesCommand implements Callable<Integer> {
       LoadResult quiet = measure(light);
       System.out.println("quiet: " + describe(quiet.latency(), quiet.errors()));
       long quietErrors = light.errors();
-      flood("ranges of 100 MB", 2, number -> noisy.readAll(/* keysOnly= */ false), light);
-      flood("logins", 32, number -> noisy.call(AuthGrpc.getAuthenticateMethod(), login), light);
-      flood("puts of 1 MB", 64, number -> noisy.put("large/" + number % 100, large), light);
-      flood("expiring leases", 64, number -> noisy.grant(2), light);
+      flood("ranges of 100 MB", 2, number -> noisy.readAll(/* keysOnly= */ false).join(), light);
+      flood("logins", 32, number -> noisy.endpoints().call(AuthGrpc.getAuthenticateMethod(), login).join(), light);
+      flood("puts of 1 MB", 64, number -> put(noisy, "large/" + number % 100, large), light);
+      flood("expiring leases", 64, number -> noisy.grant(2).join(), light);
       operator
           .namespaces()
           .set(name(0), NamespaceSettings.newBuilder().setRate(LIMITED_RATE).build())
           .join();
-      flood("puts with --rate " + LIMITED_RATE, 64, number -> noisy.put("k", SMALL), light);
+      flood("puts with --rate " + LIMITED_RATE, 64, number -> put(noisy, "k", SMALL), light);
       light.stop();
       // Throws if the lease has ended.
       operator.namespace(name(1)).blocking().leases().keepAliveOnce(session.id());
@@ -302,7 +339,7 @@ public final class NamespacesCommand implements Callable<Integer> {
       }
       return failed == 0 ? 0 : 1;
     } finally {
-      channels.forEach(ManagedChannel::shutdownNow);
+      connected.forEach(EtcdStore::close);
     }
   }
 

@@ -2,13 +2,14 @@ package io.quorate.lab.network;
 
 import static io.quorate.lab.servers.ServerProcesses.name;
 
+import java.util.concurrent.CompletionException;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.quorate.lab.servers.ServerProcesses;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.soak.etcd.EtcdCalls;
 import io.quorate.soak.network.FaultyNetwork;
 import io.quorate.soak.network.Link;
 import java.io.IOException;
@@ -35,18 +36,12 @@ final class DistantServers implements AutoCloseable {
 
   private final FaultyNetwork network = new FaultyNetwork();
 
-  /** Without pings, of which etcd allows only few. */
-  private final ChannelFactory factory =
-      new ChannelFactory(TransportConfig.defaults().withKeepAlive(Duration.ZERO), "bench-network");
-
   private final ServerProcesses processes;
-  private final List<ManagedChannel> channels;
+  private final List<EtcdStore> clients;
 
   DistantServers(Path directory, int basePort) {
     this.processes = new ServerProcesses(directory, basePort);
-    this.channels = IntStream.range(0, COUNT)
-        .mapToObj(server -> factory.open(Endpoint.parse(address(server))).channel())
-        .toList();
+    this.clients = IntStream.range(0, COUNT).mapToObj(this::connect).toList();
     IntStream.range(0, COUNT)
         .forEach(server -> network.listen(
             name(server), List.of(processes.peerPort(server) - 1, processes.peerPort(server))));
@@ -74,16 +69,20 @@ final class DistantServers implements AutoCloseable {
     awaitServing();
   }
 
+  private EtcdStore connect(int server) {
+    return new EtcdStore(List.of(address(server)), REQUEST_TIMEOUT);
+  }
+
   private void awaitServing() {
-    for (ManagedChannel channel : channels) {
-      await("the servers serve", () -> {
-        try {
-          channel.resetConnectBackoff();
-          return new EtcdCalls(channel, REQUEST_TIMEOUT).put("ready") > 0;
-        } catch (StatusRuntimeException notYet) {
-          return false;
-        }
-      });
+    IntStream.range(0, COUNT).forEach(server -> await("the servers serve", () -> serves(server)));
+  }
+
+  /** Uses a new connection, because one that was refused waits before its next attempt. */
+  private boolean serves(int server) {
+    try (EtcdStore client = connect(server)) {
+      return RoundTrips.put(client, "ready") > 0;
+    } catch (CompletionException notYet) {
+      return false;
     }
   }
 
@@ -102,8 +101,8 @@ final class DistantServers implements AutoCloseable {
     }
   }
 
-  EtcdCalls at(int server) {
-    return new EtcdCalls(channels.get(server), REQUEST_TIMEOUT);
+  EtcdStore at(int server) {
+    return clients.get(server);
   }
 
   String address(int server) {
@@ -112,7 +111,7 @@ final class DistantServers implements AutoCloseable {
 
   @Override
   public void close() {
-    factory.close();
+    clients.forEach(EtcdStore::close);
     processes.close();
     network.close();
   }

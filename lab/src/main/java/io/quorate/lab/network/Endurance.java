@@ -1,7 +1,8 @@
 package io.quorate.lab.network;
 
+import java.util.concurrent.CompletionException;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.grpc.StatusRuntimeException;
-import io.quorate.soak.etcd.EtcdCalls;
 import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -39,16 +40,16 @@ final class Endurance {
     return new Result(requests.sum(), failed.sum(), lostLeases.sum(), leaders.terms() - terms);
   }
 
-  private void write(EtcdCalls server, long endNanos) {
+  private void write(EtcdStore server, long endNanos) {
     while (System.nanoTime() - endNanos < 0) {
-      RoundTrips.PREFIXES.forEach(prefix -> attempt(() -> server.put(prefix + "a") > 0));
+      RoundTrips.PREFIXES.forEach(prefix -> attempt(() -> RoundTrips.put(server, prefix + "a") > 0));
     }
   }
 
-  private void keepAlive(EtcdCalls server, long endNanos) {
-    long lease = server.grant(LEASE_SECONDS);
+  private void keepAlive(EtcdStore server, long endNanos) {
+    long lease = server.grant(LEASE_SECONDS).join();
     while (System.nanoTime() - endNanos < 0) {
-      if (!attempt(() -> server.keepAlive(lease))) {
+      if (!attempt(() -> server.keepAlive(lease).join())) {
         lostLeases.increment();
         return;
       }
@@ -61,7 +62,7 @@ final class Endurance {
     requests.increment();
     try {
       return request.getAsBoolean();
-    } catch (StatusRuntimeException e) {
+    } catch (CompletionException e) {
       failed.increment();
       return true;
     }

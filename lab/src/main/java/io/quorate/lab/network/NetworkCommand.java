@@ -108,7 +108,7 @@ public final class NetworkCommand implements Callable<Integer> {
       servers.startEtcd("etcd");
       servers.setLinks(link());
       int leader = IntStream.range(0, DistantServers.COUNT)
-          .filter(server -> leads(servers.at(server).status()))
+          .filter(server -> leads(servers.at(server).status().join()))
           .findFirst()
           .orElseThrow(() -> new IllegalStateException("etcd has no leader"));
       return List.of(measure(servers, leader), measure(servers, leader + 1));

@@ -2,6 +2,9 @@ package io.quorate.lab.servers;
 
 import static io.quorate.lab.servers.GrowthRun.print;
 
+import io.quorate.bench.ycsb.EtcdStore;
+import io.quorate.model.Bytes;
+import java.util.SplittableRandom;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.generator.Schedule;
@@ -266,15 +269,25 @@ public final class BackupBenchCommand implements Callable<Integer> {
         servers.start(member, List.of(program, "--quota-backend-bytes=" + (8L << 30)));
       }
       IntStream.range(0, ServerProcesses.INITIAL).forEach(servers::awaitHealthy);
-      try (KeysInEtcd keys = new KeysInEtcd(servers.address(0), count, valueBytes)) {
+      try (EtcdStore etcd = new EtcdStore(List.of(servers.address(0)), TIMEOUT)) {
         new LoadGenerator(Math.min(MAX_IN_FLIGHT, 1 + LOAD_BYTES_IN_FLIGHT / valueBytes))
-            .prepare(count, keys::put);
+            .prepare(count, number -> put(etcd, number));
         LoadGenerator light =
-            light(number -> number % 2 == 0 ? keys.get(number) : keys.put(number));
+            light(number -> number % 2 == 0 ? etcd.get(etcdKey(number)) : put(etcd, number));
         measureSnapshot(light, servers, "snapshot save of etcd", data);
         light.stop();
         light.requireNoFailure();
       }
     }
+  }
+
+  private byte[] etcdKey(long number) {
+    return Bytes.utf8("key" + number % count).unsafeArray();
+  }
+
+  private CompletableFuture<?> put(EtcdStore etcd, long number) {
+    byte[] value = new byte[valueBytes];
+    new SplittableRandom(number).nextBytes(value);
+    return etcd.put(etcdKey(number), value);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.lab.watch;
 
+import io.quorate.bench.ycsb.EtcdStore;
+import java.time.Duration;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -21,13 +23,15 @@ import java.util.stream.IntStream;
 
 /** Watches and writes by etcd's API. Each watch has its own stream. Thread-safe. */
 final class EtcdWatchTarget implements WatchTarget {
-  private final Endpoints writer;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final EtcdStore writer;
   private final List<Endpoints> clients;
 
   EtcdWatchTarget(List<String> addresses, int connections) {
-    this.writer = new Endpoints(addresses);
+    this.writer = new EtcdStore(addresses, TIMEOUT);
     this.clients = IntStream.range(0, connections)
-        .mapToObj(i -> new Endpoints(List.of(addresses.get(i % addresses.size()))))
+        .mapToObj(i -> Endpoints.plain(List.of(addresses.get(i % addresses.size())), TIMEOUT))
         .toList();
   }
 
@@ -79,12 +83,7 @@ final class EtcdWatchTarget implements WatchTarget {
 
   @Override
   public CompletableFuture<?> put(Bytes key, Bytes value) {
-    return writer.call(
-        KVGrpc.getPutMethod(),
-        PutRequest.newBuilder()
-            .setKey(key.toByteString())
-            .setValue(value.toByteString())
-            .build());
+    return writer.put(key.unsafeArray(), value.unsafeArray());
   }
 
   @Override

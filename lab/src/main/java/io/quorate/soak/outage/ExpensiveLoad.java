@@ -1,9 +1,12 @@
 package io.quorate.soak.outage;
 
+import io.grpc.Status;
+import io.quorate.bench.setup.Endpoints;
+import java.util.concurrent.CompletionException;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
-import io.quorate.soak.etcd.EtcdCalls;
 import io.quorate.soak.load.RepeatedSteps;
 import java.time.Duration;
 import java.util.List;
@@ -24,16 +27,18 @@ public final class ExpensiveLoad implements AutoCloseable {
   private final OutcomeCounts counts = new OutcomeCounts();
   private final RepeatedSteps steps = new RepeatedSteps();
   private final List<ManagedChannel> channels;
+  private final List<EtcdStore> readers;
   private final PutStorm storm;
   private final List<JsonClient> jsonClients;
 
   ExpensiveLoad(List<String> storeAddresses, OutageSoakLoop.Pace pace) {
     this.channels = storeAddresses.stream().map(ExpensiveLoad::open).toList();
+    this.readers = channels.stream().map(channel -> new EtcdStore(Endpoints.over(List.of(channel), RANGE_TIMEOUT))).toList();
     this.storm = new PutStorm(channels, counts);
 
-    for (int reader = 0; reader < pace.readers(); reader++) {
-      int first = reader;
-      steps.start("large-ranges-" + reader, RANGE_PAUSE, iteration -> readAll(first + iteration));
+    for (int i = 0; i < pace.readers(); i++) {
+      int first = i;
+      steps.start("large-ranges-" + i, RANGE_PAUSE, iteration -> readAll(first + iteration));
     }
     StalledWatchers watchers = new StalledWatchers(channels, pace.watchers(), counts);
     steps.start("stalled-watchers", WATCH_PAUSE, watchers::step);
@@ -56,13 +61,13 @@ public final class ExpensiveLoad implements AutoCloseable {
    * Reads all keys from the store of that iteration. Every fourth request also reads the values.
    */
   private void readAll(int iteration) {
-    EtcdCalls store = new EtcdCalls(channels.get(iteration % channels.size()), RANGE_TIMEOUT);
+    EtcdStore store = readers.get(iteration % readers.size());
     try {
       counts.add(
-          "large_range_keys", store.readAll(/* keysOnly= */ iteration % 4 != 0).getKvsCount());
+          "large_range_keys", store.readAll(/* keysOnly= */ iteration % 4 != 0).join().getKvsCount());
       counts.add("large_ranges", 1);
-    } catch (StatusRuntimeException e) {
-      counts.failed("large_ranges", e.getStatus());
+    } catch (CompletionException e) {
+      counts.failed("large_ranges", Status.fromThrowable(e));
     }
   }
 

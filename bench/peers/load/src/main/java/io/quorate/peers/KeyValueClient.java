@@ -12,11 +12,6 @@ public interface KeyValueClient extends AutoCloseable {
   /** Reads a key linearizably. The future completes with the value, or with null if there is none. */
   CompletableFuture<byte[]> get(byte[] key);
 
-  /** Puts a key. The future completes when a watch returns the event. Only for systems with watches. */
-  default CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
-    throw new UnsupportedOperationException("this peer's watches are not measured");
-  }
-
   /** Returns the values of the first keys from {@code from} on. */
   default CompletableFuture<List<byte[]>> scan(byte[] from, int limit) {
     throw new UnsupportedOperationException("this system is not scanned");
