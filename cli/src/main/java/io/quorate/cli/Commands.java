@@ -107,8 +107,7 @@ final class Commands {
   private Commands() {}
 
   static List<String> names() {
-    return Stream.concat(
-            ALL.stream().map(Map.Entry::getKey), Tools.available().names().stream())
+    return Stream.concat(ALL.stream().map(Map.Entry::getKey), Tools.available().names().stream())
         .toList();
   }
 

@@ -84,7 +84,8 @@ final class OptionReference {
 
   /**
    * Returns the table of the manual, which lists each option with the processes that have it. It
-   * omits those for tuning. An option whose meaning differs between the processes has adjacent rows.
+   * omits those for tuning. An option whose meaning differs between the processes has adjacent
+   * rows.
    */
   static String table(CommandLine root) {
     Map<String, Map<Row, List<String>>> byName = new LinkedHashMap<>();

@@ -84,8 +84,8 @@ public final class Suggestions {
       return;
     }
     if (depth == 0 && Tools.isInCheckout(word)) {
-      throw new IllegalArgumentException(
-          "'" + word + "' needs a checkout of Quorate's sources: run './quorate " + word + "' there");
+      throw new IllegalArgumentException("'" + word
+          + "' needs a checkout of Quorate's sources: run './quorate " + word + "' there");
     }
     Optional<String> replacement = depth > 0
         ? Optional.empty()

@@ -1,4 +1,7 @@
-/** Checks the results that clients received from transactions: some order of all transactions must explain them and agree with real time. Pure. */
+/**
+ * Checks the results that clients received from transactions: some order of all transactions must
+ * explain them and agree with real time. Pure.
+ */
 @NullMarked
 package io.quorate.history;
 

@@ -30,5 +30,33 @@ import io.quorate.lab.watch.OverwriteCommand;
 import picocli.CommandLine.Command;
 
 /** {@code quorate bench} in a checkout: adds the experiments to the benchmarks of a release. */
-@Command(subcommands = {DuetCommand.class, LimitsCommand.class, GrowthCommand.class, ColdCommand.class, BadClientsCommand.class, BackupBenchCommand.class, NetworkCommand.class, FailoverCommand.class, TxnLoadCommand.class, FanOutCommand.class, CatchUpCommand.class, LeaseLoadCommand.class, ExpiryCommand.class, FencedLockCommand.class, OverwriteCommand.class, SummaryCommand.class, BalanceCommand.class, DisturbCommand.class, GapsCommand.class, RegionWritersCommand.class, PlacementLoadCommand.class, GroupCostCommand.class, MicroCommand.class, NamespacesCommand.class, OverloadCommand.class, LightClientCommand.class})
+@Command(
+    subcommands = {
+      DuetCommand.class,
+      LimitsCommand.class,
+      GrowthCommand.class,
+      ColdCommand.class,
+      BadClientsCommand.class,
+      BackupBenchCommand.class,
+      NetworkCommand.class,
+      FailoverCommand.class,
+      TxnLoadCommand.class,
+      FanOutCommand.class,
+      CatchUpCommand.class,
+      LeaseLoadCommand.class,
+      ExpiryCommand.class,
+      FencedLockCommand.class,
+      OverwriteCommand.class,
+      SummaryCommand.class,
+      BalanceCommand.class,
+      DisturbCommand.class,
+      GapsCommand.class,
+      RegionWritersCommand.class,
+      PlacementLoadCommand.class,
+      GroupCostCommand.class,
+      MicroCommand.class,
+      NamespacesCommand.class,
+      OverloadCommand.class,
+      LightClientCommand.class
+    })
 public final class LabBenchCommand extends BenchCommand {}

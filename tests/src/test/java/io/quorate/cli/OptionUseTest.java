@@ -93,8 +93,7 @@ class OptionUseTest {
     noClasses()
         .that()
         // Like the soaks, these start their own clusters.
-        .resideOutsideOfPackages(
-            "..cli.local", "..lab.duet", "..lab.failover", "..lab.network")
+        .resideOutsideOfPackages("..cli.local", "..lab.duet", "..lab.failover", "..lab.network")
         .and()
         .doNotBelongToAnyOf(ConnectionOptions.class)
         .should()

@@ -66,13 +66,14 @@ class ArchiveIT {
   @Test
   void jarsOfToolsAreApartAndUnusedOnesAreAbsent() throws Exception {
     List<String> files = files().stream().map(Path::toString).toList();
-    for (String tool :
-        List.of("kafka-clients", "s3-", "jackson-core-asl", "quorate-bench")) {
+    for (String tool : List.of("kafka-clients", "s3-", "jackson-core-asl", "quorate-bench")) {
       assertThat(files)
           .anyMatch(file -> file.startsWith("lib/tools/" + tool))
           .noneMatch(file -> file.startsWith("lib/" + tool));
     }
-    assertThat(files).noneMatch(file -> file.matches(".*/(bolt|hessian|netty-all|jmh|quorate-lab|quorate-history)-.*"));
+    assertThat(files)
+        .noneMatch(
+            file -> file.matches(".*/(bolt|hessian|netty-all|jmh|quorate-lab|quorate-history)-.*"));
     for (String list : List.of("THIRD-PARTY.txt", "sbom.json")) {
       assertThat(archive.root().resolve(list))
           .content()

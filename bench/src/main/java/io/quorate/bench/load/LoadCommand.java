@@ -1,17 +1,17 @@
 package io.quorate.bench.load;
 
-import io.quorate.bench.ycsb.EtcdStore;
-import java.io.IOException;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.setup.Measurement;
 import io.quorate.bench.ycsb.AsyncStore;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.bench.ycsb.YcsbBinding;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.BulkImport;
 import io.quorate.client.QuorateClient;
 import io.quorate.model.Bytes;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -176,8 +176,10 @@ public final class LoadCommand implements Callable<Integer> {
     if (etcd == null && chosen.contains(Operation.WATCH)) {
       throw new IllegalArgumentException("--op watch needs --etcd");
     }
-    if (!usesSdk() && (chosen.contains(Operation.IMPORT) || chosen.contains(Operation.QUIET_RANGE))) {
-      throw new IllegalArgumentException("--op import and --op quiet-range need the SDK: omit --etcd and --db");
+    if (!usesSdk()
+        && (chosen.contains(Operation.IMPORT) || chosen.contains(Operation.QUIET_RANGE))) {
+      throw new IllegalArgumentException(
+          "--op import and --op quiet-range need the SDK: omit --etcd and --db");
     }
     if (binding == null && !(properties.isEmpty() && bindingPath.isEmpty())) {
       throw new IllegalArgumentException("--property and --db-path need --db");

@@ -1,4 +1,6 @@
-/** Closed-loop load through the Java SDK, through etcd's API, or through another system's client. */
+/**
+ * Closed-loop load through the Java SDK, through etcd's API, or through another system's client.
+ */
 @NullMarked
 package io.quorate.bench.load;
 

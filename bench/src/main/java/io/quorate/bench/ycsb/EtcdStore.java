@@ -1,55 +1,44 @@
 package io.quorate.bench.ycsb;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.StreamObserver;
+import io.quorate.bench.setup.Endpoints;
+import io.quorate.cli.option.ConnectionOptions;
+import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.etcd.ClusterGrpc;
+import io.quorate.proto.etcd.Compare;
+import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.LeaseGrpc;
 import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.proto.etcd.MaintenanceGrpc;
-import io.quorate.proto.etcd.StatusRequest;
-import io.quorate.proto.etcd.StatusResponse;
-import io.quorate.proto.etcd.WatchGrpc;
-import io.quorate.proto.etcd.WatchRequest;
-import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.proto.etcd.mvcc.Event;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.MethodDescriptor;
-import io.quorate.bench.setup.Endpoints;
-import io.quorate.cli.option.ConnectionOptions;
-import io.quorate.cli.option.Passwords;
-import io.quorate.client.migration.EtcdChannel;
-import io.quorate.client.transport.Endpoint;
-import io.quorate.client.transport.TransportConfig;
-import io.quorate.datamove.etcd.EtcdClient;
-import io.quorate.proto.etcd.ClusterGrpc;
-import io.quorate.proto.etcd.Compare;
-import io.quorate.proto.etcd.DeleteRangeRequest;
-import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RequestOp;
+import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.proto.etcd.mvcc.Event;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +88,8 @@ public final class EtcdStore implements AsyncStore {
   /** Completes with the revision of the put. */
   @Override
   public CompletableFuture<Long> put(byte[] key, byte[] value) {
-    return endpoints.call(KVGrpc.getPutMethod(), putRequest(key, value))
+    return endpoints
+        .call(KVGrpc.getPutMethod(), putRequest(key, value))
         .thenApply(response -> response.getHeader().getRevision());
   }
 
@@ -107,7 +97,11 @@ public final class EtcdStore implements AsyncStore {
   @Override
   public CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
     if (!watchesAll.getAndSet(true)) {
-      watch(KeyRange.ALL, 0, event -> eventAt(event.getKv().getModRevision()).complete(true), watchOfAllCreated);
+      watch(
+          KeyRange.ALL,
+          0,
+          event -> eventAt(event.getKv().getModRevision()).complete(true),
+          watchOfAllCreated);
     }
     return watchOfAllCreated
         .thenCompose(_ -> put(key, value))
@@ -188,7 +182,8 @@ public final class EtcdStore implements AsyncStore {
         .setRangeEnd(bytes(end))
         .setLimit(limit)
         .build();
-    return endpoints.call(KVGrpc.getRangeMethod(), request)
+    return endpoints
+        .call(KVGrpc.getRangeMethod(), request)
         .thenApply(found ->
             found.getKvsList().stream().map(kv -> kv.getValue().toByteArray()).toList());
   }
@@ -214,7 +209,9 @@ public final class EtcdStore implements AsyncStore {
   public CompletableFuture<Boolean> delete(byte[] key) {
     DeleteRangeRequest request =
         DeleteRangeRequest.newBuilder().setKey(bytes(key)).build();
-    return endpoints.call(KVGrpc.getDeleteRangeMethod(), request).thenApply(done -> done.getDeleted() > 0);
+    return endpoints
+        .call(KVGrpc.getDeleteRangeMethod(), request)
+        .thenApply(done -> done.getDeleted() > 0);
   }
 
   /** Reads all keys, like {@code etcdctl get '' --prefix}. */
@@ -222,13 +219,20 @@ public final class EtcdStore implements AsyncStore {
     ByteString unbounded = bytes(new byte[1]);
     return endpoints.call(
         KVGrpc.getRangeMethod(),
-        RangeRequest.newBuilder().setKey(unbounded).setRangeEnd(unbounded).setKeysOnly(keysOnly).build());
+        RangeRequest.newBuilder()
+            .setKey(unbounded)
+            .setRangeEnd(unbounded)
+            .setKeysOnly(keysOnly)
+            .build());
   }
 
   /** Completes with the id of a new lease. */
   public CompletableFuture<Long> grant(long ttlSeconds) {
-    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
-    return endpoints.call(LeaseGrpc.getLeaseGrantMethod(), request).thenApply(LeaseGrantResponse::getID);
+    LeaseGrantRequest request =
+        LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+    return endpoints
+        .call(LeaseGrpc.getLeaseGrantMethod(), request)
+        .thenApply(LeaseGrantResponse::getID);
   }
 
   /**
@@ -236,8 +240,11 @@ public final class EtcdStore implements AsyncStore {
    * response equals a unary call.
    */
   public CompletableFuture<Boolean> keepAlive(long lease) {
-    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-    return endpoints.call(LeaseGrpc.getLeaseKeepAliveMethod(), request).thenApply(kept -> kept.getTTL() > 0);
+    LeaseKeepAliveRequest request =
+        LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return endpoints
+        .call(LeaseGrpc.getLeaseKeepAliveMethod(), request)
+        .thenApply(kept -> kept.getTTL() > 0);
   }
 
   public CompletableFuture<StatusResponse> status() {
@@ -246,7 +253,8 @@ public final class EtcdStore implements AsyncStore {
 
   /** Returns the number of members of the cluster. */
   CompletableFuture<Integer> members() {
-    return endpoints.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+    return endpoints
+        .call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
         .thenApply(MemberListResponse::getMembersCount);
   }
 

@@ -1,14 +1,12 @@
 package io.quorate.lab.failover;
 
-import io.quorate.bench.ycsb.EtcdStore;
-import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import com.google.protobuf.ByteString;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.Schedule;
+import io.quorate.bench.ycsb.EtcdStore;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.KVGrpc;
-import io.quorate.proto.etcd.LeaseGrantRequest;
-import io.quorate.proto.etcd.LeaseGrpc;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.mvcc.Event;
 import java.time.Duration;
@@ -49,7 +47,8 @@ final class ExpiringLeases {
         .grant(TTL.toSeconds())
         .thenCompose(lease -> {
           long end = System.nanoTime() + TTL.toNanos();
-          return client.endpoints()
+          return client
+              .endpoints()
               .call(
                   KVGrpc.getPutMethod(),
                   PutRequest.newBuilder().setKey(key).setLease(lease).build())

@@ -1,17 +1,15 @@
 package io.quorate.lab.failover;
 
 import io.quorate.bench.ycsb.EtcdStore;
-import java.util.concurrent.ThreadLocalRandom;
-import io.quorate.lab.servers.ServerProcesses;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
+import io.quorate.lab.servers.ServerProcesses;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreId;
 import io.quorate.proto.etcd.MaintenanceGrpc;
 import io.quorate.proto.etcd.MoveLeaderRequest;
-import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
@@ -78,7 +77,8 @@ final class FailingCluster implements AutoCloseable {
     awaitServers();
     loads.put(
         quorate ? "etcd's API" : "etcd",
-        new LightLoad(new EtcdLoad(client), quorate ? data.regions() : 1, data.valueBytes()).start());
+        new LightLoad(new EtcdLoad(client), quorate ? data.regions() : 1, data.valueBytes())
+            .start());
     if (quorate) {
       QuorateClient opened = QuorateClient.connect(servers.address(1) + "," + servers.address(2));
       sdk = Optional.of(opened);
@@ -117,7 +117,8 @@ final class FailingCluster implements AutoCloseable {
       long member = status.getHeader().getMemberId();
       if (status.getLeader() != member) {
         // Only etcd's leader accepts it; a later call will choose that one.
-        any.endpoints().call(
+        any.endpoints()
+            .call(
                 MaintenanceGrpc.getMoveLeaderMethod(),
                 MoveLeaderRequest.newBuilder().setTargetID(member).build())
             .join();

@@ -1,7 +1,7 @@
 package io.quorate.lab.load;
 
-import io.quorate.bench.load.DataSet;
 import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.load.DataSet;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.model.Bytes;

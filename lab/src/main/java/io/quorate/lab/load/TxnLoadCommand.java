@@ -1,8 +1,8 @@
 package io.quorate.lab.load;
 
-import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
+import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.setup.Measurement;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.KeyValue;

@@ -1,20 +1,12 @@
 package io.quorate.lab.namespace;
 
-import io.grpc.stub.StreamObserver;
-import io.quorate.soak.time.Waits;
-import io.quorate.proto.etcd.WatchCreateRequest;
-import io.quorate.proto.etcd.WatchGrpc;
-import io.quorate.proto.etcd.WatchRequest;
-import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.bench.ycsb.EtcdStore;
 import com.google.protobuf.ByteString;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.generator.Schedule;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.QuorateClient;
@@ -27,6 +19,11 @@ import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthenticateRequest;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -311,8 +308,9 @@ public final class NamespacesCommand implements Callable<Integer> {
       EtcdStore noisy = connect(0);
       EtcdStore neighbour = connect(1);
       IntStream.range(0, 100).forEach(i -> put(noisy, "large/" + i, large));
-      List<Runnable> requests =
-          List.of(() -> put(neighbour, "k", SMALL), () -> neighbour.readAll(/* keysOnly= */ false).join());
+      List<Runnable> requests = List.of(
+          () -> put(neighbour, "k", SMALL),
+          () -> neighbour.readAll(/* keysOnly= */ false).join());
       LoadGenerator light = new LoadGenerator(4)
           .start(
               Schedule.atRate(100), blocking(number -> requests.get(number % 2).run()));
@@ -320,8 +318,14 @@ public final class NamespacesCommand implements Callable<Integer> {
       LoadResult quiet = measure(light);
       System.out.println("quiet: " + describe(quiet.latency(), quiet.errors()));
       long quietErrors = light.errors();
-      flood("ranges of 100 MB", 2, number -> noisy.readAll(/* keysOnly= */ false).join(), light);
-      flood("logins", 32, number -> noisy.endpoints().call(AuthGrpc.getAuthenticateMethod(), login).join(), light);
+      flood(
+          "ranges of 100 MB", 2, number -> noisy.readAll(/* keysOnly= */ false).join(), light);
+      flood(
+          "logins",
+          32,
+          number ->
+              noisy.endpoints().call(AuthGrpc.getAuthenticateMethod(), login).join(),
+          light);
       flood("puts of 1 MB", 64, number -> put(noisy, "large/" + number % 100, large), light);
       flood("expiring leases", 64, number -> noisy.grant(2).join(), light);
       operator

@@ -2,20 +2,15 @@ package io.quorate.lab.network;
 
 import static io.quorate.lab.servers.ServerProcesses.name;
 
-import java.util.concurrent.CompletionException;
 import io.quorate.bench.ycsb.EtcdStore;
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.quorate.lab.servers.ServerProcesses;
-import io.quorate.client.transport.ChannelFactory;
-import io.quorate.client.transport.Endpoint;
-import io.quorate.client.transport.TransportConfig;
 import io.quorate.soak.network.FaultyNetwork;
 import io.quorate.soak.network.Link;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 

@@ -1,12 +1,11 @@
 package io.quorate.lab.network;
 
-import java.util.concurrent.CompletionException;
 import io.quorate.bench.ycsb.EtcdStore;
-import io.grpc.StatusRuntimeException;
 import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -42,7 +41,8 @@ final class Endurance {
 
   private void write(EtcdStore server, long endNanos) {
     while (System.nanoTime() - endNanos < 0) {
-      RoundTrips.PREFIXES.forEach(prefix -> attempt(() -> RoundTrips.put(server, prefix + "a") > 0));
+      RoundTrips.PREFIXES.forEach(
+          prefix -> attempt(() -> RoundTrips.put(server, prefix + "a") > 0));
     }
   }
 

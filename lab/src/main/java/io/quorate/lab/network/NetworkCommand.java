@@ -1,7 +1,7 @@
 package io.quorate.lab.network;
 
-import io.quorate.lab.network.RoundTrips.Operation;
 import io.quorate.client.QuorateClient;
+import io.quorate.lab.network.RoundTrips.Operation;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.soak.network.Link;
 import java.io.IOException;

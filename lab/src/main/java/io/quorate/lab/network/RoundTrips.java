@@ -2,27 +2,27 @@ package io.quorate.lab.network;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
+import io.grpc.Context;
 import io.grpc.stub.ClientCalls;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import java.util.concurrent.TimeUnit;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.lock.LockGrpc;
 import io.quorate.proto.etcd.lock.LockRequest;
 import io.quorate.proto.etcd.lock.UnlockRequest;
-import io.quorate.bench.ycsb.EtcdStore;
-import io.grpc.Context;
-import io.quorate.proto.etcd.WatchResponse;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -143,7 +143,8 @@ record RoundTrips(EtcdStore server, Duration roundTrip, int samples) {
           .setKey(ByteString.copyFromUtf8(key))
           .setValue(ByteString.copyFrom(VALUE));
     }
-    TxnResponse response = server.endpoints().call(KVGrpc.getTxnMethod(), txn.build()).join();
+    TxnResponse response =
+        server.endpoints().call(KVGrpc.getTxnMethod(), txn.build()).join();
     if (!response.getSucceeded()) {
       throw new IllegalStateException("another client has changed one of " + List.of(keys));
     }
@@ -152,8 +153,12 @@ record RoundTrips(EtcdStore server, Duration roundTrip, int samples) {
 
   /** Takes a lock, and returns the call that releases it. */
   private Runnable lock(String name, long lease) {
-    LockRequest lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).setLease(lease).build();
-    ByteString key = server.endpoints().call(LockGrpc.getLockMethod(), lock).join().getKey();
+    LockRequest lock = LockRequest.newBuilder()
+        .setName(ByteString.copyFromUtf8(name))
+        .setLease(lease)
+        .build();
+    ByteString key =
+        server.endpoints().call(LockGrpc.getLockMethod(), lock).join().getKey();
     UnlockRequest unlock = UnlockRequest.newBuilder().setKey(key).build();
     return () -> server.endpoints().call(LockGrpc.getUnlockMethod(), unlock).join();
   }
@@ -162,7 +167,10 @@ record RoundTrips(EtcdStore server, Duration roundTrip, int samples) {
   private Iterator<WatchResponse> watch(String prefix) {
     KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
     WatchRequest.Builder create = WatchRequest.newBuilder();
-    create.getCreateRequestBuilder().setKey(range.start().toByteString()).setRangeEnd(range.end().toByteString());
+    create
+        .getCreateRequestBuilder()
+        .setKey(range.start().toByteString())
+        .setRangeEnd(range.end().toByteString());
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.MINUTES);
     return ClientCalls.blockingServerStreamingCall(
         server.endpoints().channel(0), WatchGrpc.getWatchMethod(), options, create.build());

@@ -2,17 +2,16 @@ package io.quorate.lab.servers;
 
 import static io.quorate.lab.servers.GrowthRun.print;
 
-import io.quorate.bench.ycsb.EtcdStore;
-import io.quorate.model.Bytes;
-import java.util.SplittableRandom;
 import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.generator.Schedule;
 import io.quorate.bench.setup.ScratchDirectory;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.storage.DirectoryStorage;
+import io.quorate.model.Bytes;
 import io.quorate.soak.fault.LoopDisks;
 import io.quorate.soak.time.Waits;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;

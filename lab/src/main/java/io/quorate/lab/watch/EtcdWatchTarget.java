@@ -1,21 +1,19 @@
 package io.quorate.lab.watch;
 
-import io.quorate.bench.ycsb.EtcdStore;
-import java.time.Duration;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.bench.setup.Endpoints;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.etcd.KVGrpc;
-import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

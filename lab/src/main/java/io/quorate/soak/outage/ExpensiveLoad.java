@@ -1,16 +1,15 @@
 package io.quorate.soak.outage;
 
-import io.grpc.Status;
-import io.quorate.bench.setup.Endpoints;
-import java.util.concurrent.CompletionException;
-import io.quorate.bench.ycsb.EtcdStore;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.StatusRuntimeException;
+import io.grpc.Status;
+import io.quorate.bench.setup.Endpoints;
+import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.soak.load.RepeatedSteps;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,7 +32,9 @@ public final class ExpensiveLoad implements AutoCloseable {
 
   ExpensiveLoad(List<String> storeAddresses, OutageSoakLoop.Pace pace) {
     this.channels = storeAddresses.stream().map(ExpensiveLoad::open).toList();
-    this.readers = channels.stream().map(channel -> new EtcdStore(Endpoints.over(List.of(channel), RANGE_TIMEOUT))).toList();
+    this.readers = channels.stream()
+        .map(channel -> new EtcdStore(Endpoints.over(List.of(channel), RANGE_TIMEOUT)))
+        .toList();
     this.storm = new PutStorm(channels, counts);
 
     for (int i = 0; i < pace.readers(); i++) {
@@ -64,7 +65,8 @@ public final class ExpensiveLoad implements AutoCloseable {
     EtcdStore store = readers.get(iteration % readers.size());
     try {
       counts.add(
-          "large_range_keys", store.readAll(/* keysOnly= */ iteration % 4 != 0).join().getKvsCount());
+          "large_range_keys",
+          store.readAll(/* keysOnly= */ iteration % 4 != 0).join().getKvsCount());
       counts.add("large_ranges", 1);
     } catch (CompletionException e) {
       counts.failed("large_ranges", Status.fromThrowable(e));

@@ -2,7 +2,6 @@ package io.quorate.bench.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.bench.setup.Endpoints;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.HdrHistogram.Recorder;
@@ -46,7 +46,8 @@ class ControlPlaneIT {
   @Test
   void eventsThatNeverArriveAreReported() {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();
-        Endpoints endpoints = Endpoints.plain(List.of(cluster.storeAddress(1)), Duration.ofMinutes(1))) {
+        Endpoints endpoints =
+            Endpoints.plain(List.of(cluster.storeAddress(1)), Duration.ofMinutes(1))) {
       ResourceStore store = new ResourceStore(endpoints, new Resource("/pods/", 2, 16));
       // The watch starts in the future, so it skips the write.
       ResourceStore.Listing later =
