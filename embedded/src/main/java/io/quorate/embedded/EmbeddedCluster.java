@@ -191,7 +191,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public EmbeddedCluster start() {
       EmbeddedCluster cluster = new EmbeddedCluster(this);
       try {
-        cluster.startAll(readyTimeout);
+        cluster.startAll();
         return cluster;
       } catch (RuntimeException e) {
         cluster.close();
@@ -213,6 +213,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         builder.replicas,
         builder.splitKeys,
         builder.ports,
+        builder.readyTimeout,
         builder.key,
         builder.storeMeters,
         builder.storeConfig,
@@ -233,9 +234,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  private void startAll(Duration timeout) {
-    nodes.startAll(timeout);
-    readiness().awaitStarted(timeout, () -> {}, this::storeProblem);
+  private void startAll() {
+    nodes.startAll();
+    readiness().awaitStarted(plan.timeout(), () -> {}, this::storeProblem);
   }
 
   private String storeProblem() {
@@ -262,14 +263,14 @@ public final class EmbeddedCluster implements AutoCloseable {
     nodes.startStore(store);
   }
 
-  /** Stops a store cleanly, with its whole server. */
+  /** Stops a store cleanly. PD keeps running. */
   public void stopStore(int store) {
     nodes.stopStore(store);
   }
 
   /**
-   * Stops a store as if it was killed, with its whole server: it transfers no leadership and sends
-   * no responses.
+   * Stops a store as if it was killed: it transfers no leadership and sends no responses. PD keeps
+   * running.
    */
   public void killStore(int store) {
     nodes.killStore(store);

@@ -9,6 +9,7 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.function.UnaryOperator;
  * What the stores and placement drivers of an embedded cluster are started with, in either form.
  *
  * @param stores number of stores that the cluster starts with
+ * @param timeout of a start
  */
 record NodePlan(
     Path directory,
@@ -25,6 +27,7 @@ record NodePlan(
     int replicas,
     List<Bytes> splitKeys,
     PortPlan ports,
+    Duration timeout,
     Optional<ClusterKey> key,
     Supplier<? extends MeterRegistry> meters,
     UnaryOperator<StoreConfig> storeChange,

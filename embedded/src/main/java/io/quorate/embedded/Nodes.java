@@ -2,7 +2,6 @@ package io.quorate.embedded;
 
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreNode;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +11,7 @@ import java.util.Optional;
  */
 sealed interface Nodes permits Servers, SeparateNodes {
   /** Starts all nodes but the retired stores. New stores join in the order of their numbers. */
-  void startAll(Duration timeout);
+  void startAll();
 
   void startStore(int store);
 

@@ -13,7 +13,6 @@ import io.quorate.store.StoreNode;
 import io.quorate.store.StoreStartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +52,7 @@ final class SeparateNodes implements Nodes {
   }
 
   @Override
-  public void startAll(Duration timeout) {
+  public void startAll() {
     Parallel.forEach(IntStream.rangeClosed(1, pdAddresses.size()).boxed().toList(), this::startPd);
     for (int store = 1; store <= plan.stores(); store++) {
       try {

@@ -1,6 +1,8 @@
 package io.quorate.embedded;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.proto.ServerMember;
@@ -20,25 +22,27 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Runs each store in a server, as {@code server run} does. The first three servers create the
  * cluster, or the first one if there are fewer. Their directories are {@code server-N}.
+ *
+ * <p>Stopping stores must not stop PD. So a stopped server that PD needs for its majority starts
+ * again at once, but without its store.
  */
 final class Servers implements Nodes {
   private final NodePlan plan;
@@ -49,6 +53,10 @@ final class Servers implements Nodes {
 
   private final Map<Integer, StoreAddresses> announced = new ConcurrentSkipListMap<>();
   private final Map<Integer, ServerNode> running = new ConcurrentSkipListMap<>();
+  private final Map<Integer, ServerConfig> lastConfigs = new ConcurrentSkipListMap<>();
+  private final Map<Integer, StartingServer> withoutStore = new ConcurrentSkipListMap<>();
+  private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
+  private volatile boolean pdStopped;
 
   Servers(NodePlan plan, StoreEngineConfig limits) {
     this.plan = plan;
@@ -64,88 +72,104 @@ final class Servers implements Nodes {
     return "server-" + server;
   }
 
-  /** The servers start together, since none finds a PD leader without the others. */
   @Override
-  public void startAll(Duration timeout) {
-    List<StoreConfig> stores =
-        IntStream.rangeClosed(1, plan.stores()).mapToObj(this::storeConfig).toList();
-    ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread::new);
-    try {
-      CompletionService<Boolean> starts = new ExecutorCompletionService<>(threads);
-      CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
-      for (int server = 1; server <= plan.stores(); server++) {
-        CompletableFuture<Void> joined = new CompletableFuture<>();
-        var _ = starts.submit(
-            startAfter(server, config(server, stores.get(server - 1)), previous, joined));
-        previous = joined;
-      }
-      awaitAll(starts, timeout);
-    } finally {
-      // After a failure, the other servers would wait for the missing one without a limit.
-      threads.shutdownNow();
-      threads.close();
-    }
+  public void startAll() {
+    // A store that was drained in an earlier run holds no replicas.
+    start(IntStream.rangeClosed(1, plan.stores()).boxed().toList(), Servers::isRetired);
   }
 
-  /** A new store joins after the one before it, so that PD gives it the number of its server. */
-  private Callable<Boolean> startAfter(
-      int server,
-      ServerConfig config,
-      CompletableFuture<Void> previous,
-      CompletableFuture<Void> joined) {
-    boolean isNew = !Files.exists(ServerDirectory.store(directory(server)));
-    return () -> {
-      try {
-        start(server, config, store -> {
-          if (isNew) {
-            previous.join();
-          }
-          StoreNode started = store.get();
-          joined.complete(null);
-          return started;
-        });
-        return true;
-      } catch (StoreStartException e) {
-        if (e.retiredStore().isEmpty()) {
-          joined.completeExceptionally(e);
-          throw e;
-        }
-        // The store was drained in an earlier run, and holds no replicas.
-        return joined.complete(null);
-      } catch (RuntimeException e) {
-        joined.completeExceptionally(e);
-        throw e;
-      }
-    };
-  }
-
-  private void awaitAll(CompletionService<Boolean> starts, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    try {
-      for (int left = plan.stores(); left > 0; left--) {
-        Future<Boolean> start = starts.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        if (start == null) {
-          throw new NotServingException("the cluster is not ready after " + timeout.toSeconds()
-              + " s: " + left + " of its servers have not joined it");
-        }
-        start.get();
-      }
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NotServingException("the start of the cluster was interrupted");
-    }
+  private static boolean isRetired(Throwable failure) {
+    return failure instanceof StoreStartException refusal
+        && refusal.retiredStore().isPresent();
   }
 
   @Override
   public void startStore(int store) {
-    start(store, config(store, storeConfig(store)), Supplier::get);
+    stopped.remove(store);
+    Optional.ofNullable(withoutStore.remove(store)).ifPresent(StartingServer::abort);
+    try {
+      start(List.of(store), _ -> false);
+    } catch (RuntimeException e) {
+      onStopped(store);
+      throw e;
+    }
   }
 
-  private void start(
-      int server, ServerConfig config, Function<Supplier<StoreNode>, StoreNode> startStore) {
-    running.put(server, ServerNode.start(config, plan.meters().get(), startStore));
+  /**
+   * Starts servers together, since none finds a PD leader without the others. New stores join in
+   * turn, so that PD gives each the number of its server.
+   */
+  private void start(List<Integer> servers, Predicate<Throwable> isTolerated) {
+    long deadline = System.nanoTime() + plan.timeout().toNanos();
+    List<StoreConfig> stores = servers.stream().map(this::storeConfig).toList();
+    Map<Integer, StartingServer> starts = new TreeMap<>();
+    CompletableFuture<ServerNode> anyFailed = new CompletableFuture<>();
+    try {
+      for (int i = 0; i < servers.size(); i++) {
+        boolean isNew = !Files.exists(stores.get(i).dataDir());
+        ServerConfig config = config(servers.get(i), stores.get(i));
+        StartingServer start = new StartingServer(config, plan.meters().get());
+        lastConfigs.put(servers.get(i), config);
+        starts.put(servers.get(i), start);
+        Futures.onComplete(start.node(), (_, failure) -> {
+          if (failure != null && !isTolerated.test(Futures.cause(failure))) {
+            anyFailed.completeExceptionally(failure);
+          }
+        });
+        if (!isNew) {
+          start.allowStore();
+        }
+      }
+      for (int server : servers) {
+        StartingServer start = Objects.requireNonNull(starts.get(server));
+        start.allowStore();
+        await(server, start.node().applyToEither(anyFailed, node -> node), deadline, isTolerated)
+            .ifPresent(node -> running.put(server, node));
+        starts.remove(server);
+      }
+    } finally {
+      Parallel.forEach(starts.values(), StartingServer::abort);
+    }
+  }
+
+  private Optional<ServerNode> await(
+      int server, Future<ServerNode> start, long deadline, Predicate<Throwable> isTolerated) {
+    try {
+      return Optional.of(start.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        if (isTolerated.test(cause)) {
+          return Optional.empty();
+        }
+        throw cause;
+      }
+      throw new IllegalStateException(e);
+    } catch (TimeoutException _) {
+      throw new NotServingException("the cluster is not ready after "
+          + plan.timeout().toSeconds() + " s: " + name(server) + " has not joined it");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new NotServingException("the start of " + name(server) + " was interrupted");
+    }
+  }
+
+  private void onStopped(int server) {
+    stopped.add(server);
+    keepPdMajority();
+  }
+
+  private synchronized void keepPdMajority() {
+    for (int server = 1; server <= founders && !pdStopped; server++) {
+      long members = IntStream.rangeClosed(1, founders)
+          .filter(each -> running.containsKey(each) || withoutStore.containsKey(each))
+          .count();
+      if (members <= founders / 2 && stopped.contains(server)) {
+        withoutStore.computeIfAbsent(
+            server,
+            each -> new StartingServer(
+                Objects.requireNonNull(lastConfigs.get(each)), new SimpleMeterRegistry()));
+      }
+    }
   }
 
   private Path directory(int server) {
@@ -220,23 +244,34 @@ final class Servers implements Nodes {
   @Override
   public void stopStore(int store) {
     Optional.ofNullable(running.remove(store)).ifPresent(ServerNode::close);
+    onStopped(store);
   }
 
   @Override
   public void killStore(int store) {
     Optional.ofNullable(running.remove(store)).ifPresent(ServerNode::kill);
+    onStopped(store);
   }
 
   @Override
   public void startPd(int member) {
     requireOnlyPd(member);
     Parallel.forEach(running.values(), ServerNode::resumePlacement);
+    pdStopped = false;
+    keepPdMajority();
   }
 
   @Override
   public void stopPd(int member) {
     requireOnlyPd(member);
+    abortServersWithoutStore();
     Parallel.forEach(running.values(), ServerNode::suspendPlacement);
+  }
+
+  private synchronized void abortServersWithoutStore() {
+    pdStopped = true;
+    Parallel.forEach(withoutStore.values(), StartingServer::abort);
+    withoutStore.clear();
   }
 
   private static void requireOnlyPd(int member) {
@@ -270,6 +305,7 @@ final class Servers implements Nodes {
 
   @Override
   public void killAll() {
+    abortServersWithoutStore();
     Parallel.forEach(List.copyOf(running.keySet()), this::killStore);
   }
 }

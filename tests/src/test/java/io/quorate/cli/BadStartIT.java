@@ -69,8 +69,11 @@ class BadStartIT {
 
   @Test
   void directoryOfAnotherClustersStoreOrOfARunningOneOrOfAPlacementDriver() {
-    try (EmbeddedCluster old =
-        EmbeddedCluster.builder().stores(1).dataDir(directory.resolve("old")).start()) {
+    try (EmbeddedCluster old = EmbeddedCluster.builder()
+        .pds(1)
+        .stores(1)
+        .dataDir(directory.resolve("old"))
+        .start()) {
       storeRefused(
           "in use by another process", directory.resolve("old/store-1"), ANY, old.pdAddresses());
       storeRefused(
@@ -96,7 +99,7 @@ class BadStartIT {
         directory.resolve("old/store-1").toString(),
         "--listen",
         ANY);
-    try (EmbeddedCluster other = EmbeddedCluster.builder().stores(1).start()) {
+    try (EmbeddedCluster other = EmbeddedCluster.builder().pds(1).stores(1).start()) {
       storeRefused(
           "set --pd to the right cluster",
           directory.resolve("old/store-1"),

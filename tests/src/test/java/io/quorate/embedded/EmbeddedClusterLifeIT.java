@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.junit.WithQuorate;
@@ -9,11 +10,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the start and the end of embedded clusters. */
 @Isolated("lists the threads of the JVM")
@@ -96,6 +100,40 @@ class EmbeddedClusterLifeIT {
     void testsGetAClusterAndAClient(EmbeddedCluster cluster, QuorateClient client) {
       assertThat(client).isSameAs(cluster.client());
       assertThat(client.put(KEY, Bytes.EMPTY).join().revision()).isPositive();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void serversKeepPdRunningWithoutTheirStores(int stores) {
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(stores).start()) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> cluster.client().placement().stores().join().getServersCount() == stores);
+      cluster.client().blocking().put(Bytes.utf8("key"), Bytes.EMPTY);
+
+      IntStream.rangeClosed(1, stores).forEach(cluster::killStore);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> cluster.client().placement().listStores().join().size() == stores);
+
+      IntStream.rangeClosed(1, stores).forEach(cluster::startStore);
+      cluster.awaitReady(Duration.ofMinutes(1));
+      assertThat(cluster.client().blocking().get(Bytes.utf8("key"))).isPresent();
+    }
+  }
+
+  @Test
+  void directoryKeepsItsForm(@TempDir Path servers, @TempDir Path separate) {
+    EmbeddedCluster.builder().dataDir(servers).start().close();
+    EmbeddedCluster.builder().pds(1).dataDir(separate).start().close();
+
+    try (EmbeddedCluster first =
+            EmbeddedCluster.builder().pds(1).dataDir(servers).start();
+        EmbeddedCluster second = EmbeddedCluster.builder().dataDir(separate).start()) {
+      assertThat(first.hasServers()).isTrue();
+      assertThat(second.hasServers()).isFalse();
     }
   }
 }

@@ -49,8 +49,11 @@ class SilentSnapshotIT {
 
   @Test
   void itsTransferEndsAndIsRepeated() {
-    try (EmbeddedCluster cluster =
-        EmbeddedCluster.builder().stores(3).configureStores(this::behindProxy).start()) {
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .pds(1)
+        .stores(3)
+        .configureStores(this::behindProxy)
+        .start()) {
       cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("value"));
       // What the new store opens to the others is silent: its fetch of the snapshot, too.
       List<SilentProxy> sources = List.copyOf(betweenStores);
@@ -84,6 +87,7 @@ class SilentSnapshotIT {
   void itsRegionSplitsOnlyAfterTheMove() {
     SplitLimits limits = new SplitLimits(64 << 20, 10, 1_000_000, 1L << 30);
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .replicas(1)
         .splitKeys(List.of(Bytes.utf8("b")))
