@@ -145,8 +145,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
-     * Sets the key that authenticates the processes of the cluster. Without it, authentication
-     * cannot be enabled.
+     * Sets the key that authenticates the processes of the cluster. Without it, only a single
+     * server can enable authentication.
      */
     public Builder clusterKey(ClusterKey shared) {
       key = Optional.of(shared);

@@ -54,6 +54,7 @@ final class Servers implements Nodes {
   private final Map<Integer, StoreAddresses> announced = new ConcurrentSkipListMap<>();
   private final Map<Integer, ServerNode> running = new ConcurrentSkipListMap<>();
   private final Map<Integer, ServerConfig> lastConfigs = new ConcurrentSkipListMap<>();
+  private final Map<Integer, PlacementConfig> pdConfigs = new ConcurrentSkipListMap<>();
   private final Map<Integer, StartingServer> withoutStore = new ConcurrentSkipListMap<>();
   private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
   private volatile boolean pdStopped;
@@ -196,6 +197,7 @@ final class Servers implements Nodes {
   }
 
   private ServerConfig config(int server, StoreConfig store) {
+    configurePd(server);
     StoreAddresses own = addresses(server);
     List<ListenAddress> clients = new ArrayList<>(
         List.of(new ListenAddress(store.addresses().client(), store.security().clients())));
@@ -215,10 +217,14 @@ final class Servers implements Nodes {
         Optional.empty(),
         store::withPd,
         limits,
-        plan.pd(PlacementConfig.defaults(directory(server)))::withDataDir,
+        directory -> Objects.requireNonNull(pdConfigs.get(server)).withDataDir(directory),
         Map.of(),
         // Its servers start together, so none replaces one that an existing cluster still calls.
         Duration.ZERO);
+  }
+
+  private void configurePd(int server) {
+    pdConfigs.put(server, plan.pd(PlacementConfig.defaults(directory(server))));
   }
 
   private ClusterSettings cluster(StoreAddresses own) {
@@ -256,6 +262,7 @@ final class Servers implements Nodes {
   @Override
   public void startPd(int member) {
     requireOnlyPd(member);
+    lastConfigs.keySet().forEach(this::configurePd);
     Parallel.forEach(running.values(), ServerNode::resumePlacement);
     pdStopped = false;
     keepPdMajority();

@@ -34,12 +34,12 @@ class RegionListIT {
             assertThat(keys(pd)).noneMatch(keys -> keys.contains("\\x") || keys.contains("shop")));
   }
 
-  /** Returns the last column of the list. */
+  /** Returns the keys of each region in the list. */
   private static List<String> keys(String options) {
     return quorate("region list" + options)
         .lines()
         .skip(1)
-        .map(line -> line.split(" +", 6)[5])
+        .map(line -> line.split(" +", 6)[5].replace("  s1=server-1", ""))
         .toList();
   }
 

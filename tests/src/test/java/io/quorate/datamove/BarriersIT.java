@@ -179,7 +179,7 @@ class BarriersIT {
   }
 
   private long fileBytes() throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("cluster/store-1/db"))) {
+    try (Stream<Path> files = Files.list(directory.resolve("cluster/server-1/store/db"))) {
       return files
           .filter(file -> file.toString().matches(".*\\.(sst|blob)"))
           .mapToLong(file -> file.toFile().length())

@@ -56,8 +56,11 @@ class AuthenticationRequiredIT {
 
   @BeforeAll
   static void enable() {
-    cluster =
-        EmbeddedCluster.builder().stores(1).clusterKey(ClusterKey.random()).start();
+    cluster = EmbeddedCluster.builder()
+        .pds(1)
+        .stores(1)
+        .clusterKey(ClusterKey.random())
+        .start();
     administer(call ->
         call.setUserAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret")));
     administer(call ->
@@ -273,7 +276,7 @@ class AuthenticationRequiredIT {
    */
   @Test
   void aStoreWithoutTheKeyStopsOnceTheDriversHaveOne() throws Exception {
-    EmbeddedCluster.Builder plan = EmbeddedCluster.builder().stores(1);
+    EmbeddedCluster.Builder plan = EmbeddedCluster.builder().pds(1).stores(1);
     try (EmbeddedCluster keyless = plan.start()) {
       keyless.stopPd(1);
       // All nodes started from now on have the key.

@@ -109,6 +109,7 @@ class EtcdAuthIT {
   @BeforeAll
   static void start() {
     cluster = EmbeddedCluster.builder()
+        .pds(1)
         .splitKeys("m")
         .clusterKey(ClusterKey.random())
         .configurePds(config ->
@@ -129,7 +130,7 @@ class EtcdAuthIT {
 
   @Test
   void withoutAKeyAuthenticationIsOffAndCannotBeEnabled() {
-    try (EmbeddedCluster keyless = EmbeddedCluster.builder().stores(1).start()) {
+    try (EmbeddedCluster keyless = EmbeddedCluster.builder().pds(1).stores(1).start()) {
       ManagedChannel channel =
           NettyChannelBuilder.forTarget(keyless.storeAddress(1)).usePlaintext().build();
       AuthGrpc.AuthBlockingStub auth = auth(channel);

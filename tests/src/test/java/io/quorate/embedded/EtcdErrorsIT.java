@@ -125,6 +125,7 @@ class EtcdErrorsIT {
   @BeforeAll
   static void start() {
     cluster = EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .splitKeys("m")
         .clusterKey(ClusterKey.random())

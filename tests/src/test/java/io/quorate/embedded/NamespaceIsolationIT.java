@@ -132,7 +132,9 @@ class NamespaceIsolationIT {
               "Members",
               "Oracle",
               "LookupRegions",
-              "WatchRegions",
+              // On the peer port, where servers look for their cluster before they have a token.
+              "Describe",
+              "CallBack",
               "ListStores",
               "ListNamespaces",
               "LogIn",

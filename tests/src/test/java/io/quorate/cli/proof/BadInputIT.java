@@ -56,6 +56,7 @@ class BadInputIT {
   @BeforeAll
   void start() {
     cluster = EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .dataDir(directory.resolve("cluster"))
         .start();
@@ -199,6 +200,7 @@ class BadInputIT {
   @Test
   void dataDirectoryOfAnotherClustersStore() {
     EmbeddedCluster.builder()
+        .pds(1)
         .stores(1)
         .dataDir(directory.resolve("other"))
         .start()

@@ -135,7 +135,7 @@ class RestoreIT {
 
   @Test
   void aClusterThatCannotBeClosedIsRefusedUnlessTheOperatorAcceptsIt() {
-    try (EmbeddedCluster withoutKey = TestCluster.oneStore().start()) {
+    try (EmbeddedCluster withoutKey = TestCluster.oneStore().pds(1).start()) {
       QuorateClient client = withoutKey.client();
       BackupSource source = RestoreLoop.source(backup);
       Bytes prefix = Bytes.utf8("leased/");
