@@ -11,11 +11,15 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.PlacementNode;
+import io.quorate.placement.node.PlacementParts;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.LeadersRequest;
 import io.quorate.proto.StoreServiceGrpc;
@@ -26,7 +30,9 @@ import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.testing.GrpcMethods;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Calls every method of every service on every port without a token or with an invalid one, while
@@ -275,15 +282,16 @@ class AuthenticationRequiredIT {
    * drivers have a key.
    */
   @Test
-  void aStoreWithoutTheKeyStopsOnceTheDriversHaveOne() throws Exception {
-    EmbeddedCluster.Builder plan = EmbeddedCluster.builder().pds(1).stores(1);
-    try (EmbeddedCluster keyless = plan.start()) {
+  void aStoreWithoutTheKeyStopsOnceTheDriversHaveOne(@TempDir Path directory) throws Exception {
+    try (EmbeddedCluster keyless =
+        EmbeddedCluster.builder().pds(1).stores(1).dataDir(directory).start()) {
       keyless.stopPd(1);
-      // All nodes started from now on have the key.
-      plan.clusterKey(ClusterKey.random());
-      keyless.startPd(1);
-      assertThat(keyless.store(1).orElseThrow().failure().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-          .contains("--cluster-key");
+      try (var _ = PlacementNode.start(
+          PlacementConfig.defaults(directory.resolve("pd-1")).withListen(keyless.pdAddress(1)),
+          PlacementParts.plaintext(new SimpleMeterRegistry(), Optional.of(ClusterKey.random())))) {
+        assertThat(keyless.store(1).orElseThrow().failure().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+            .contains("--cluster-key");
+      }
     }
   }
 }

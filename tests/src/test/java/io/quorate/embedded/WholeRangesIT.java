@@ -136,7 +136,7 @@ class WholeRangesIT {
     KeyRange range = KeyRange.prefix(utf8("d/"));
     List<Bytes> keys = load("d/", KEYS);
     Bytes bucket = utf8("h/bucket");
-    Bytes note = utf8("c/note");
+    Bytes marker = utf8("c/marker");
     long before = client.put(bucket, Bytes.EMPTY).join().revision();
     List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
     var watch = client.watch(
@@ -148,7 +148,7 @@ class WholeRangesIT {
           .txn()
           .when(Compare.exists(bucket))
           .then(
-              TxnOp.put(note, Bytes.EMPTY),
+              TxnOp.put(marker, Bytes.EMPTY),
               TxnOp.delete(range, DeleteOptions.DEFAULT),
               TxnOp.range(range, RangeOptions.DEFAULT),
               TxnOp.delete(bucket))
@@ -160,10 +160,10 @@ class WholeRangesIT {
       await().atMost(TIMEOUT).until(() -> events.size() >= KEYS + 2);
       assertThat(events).allMatch(event -> event.revision() == result.revision());
       assertThat(events.stream().map(WatchEvent::key).toList())
-          .isEqualTo(Stream.of(List.of(note), keys, List.of(bucket))
+          .isEqualTo(Stream.of(List.of(marker), keys, List.of(bucket))
               .flatMap(List::stream)
               .toList());
-      client.delete(note).join();
+      client.delete(marker).join();
       awaitNoLocks();
     }
   }
