@@ -106,13 +106,14 @@ compiler_ms() {
     | awk -v tick="$(getconf CLK_TCK)" '/\(C[12] Compiler/ { sub(/.*\) /, ""); sum += $12 + $13 } END { printf "%.0f\n", sum * 1000 / tick }'
 }
 
-# start_ycsb PATH OPTION…: starts YCSB's client with options of "quorate bench ycsb". It runs the windows that request_window names, and is
+# start_ycsb PATH OPTION…: starts a client with options of "quorate bench ycsb". It runs the windows that request_window names, and is
 # idle in between. Its files begin with PATH. By PATH, ycsb_pids has the process; the other arrays have the descriptors of its pipes.
 start_ycsb() {
   local descriptor
   declare -gA ycsb_pids ycsb_requests ycsb_results
   mkfifo "$1.requests" "$1.results"
-  "$quorate" bench ycsb run "${@:2}" --raw --operations 0 -p status.interval=1000000 -p workload=io.quorate.lab.ycsb.WindowedWorkload \
+  "$quorate" bench ycsb run "${@:2}" --db-jvm-option=-Xmx1g --raw --operations 0 -p status.interval=1000000 \
+    -p workload=io.quorate.lab.ycsb.WindowedWorkload \
     -p "windows.requests=$1.requests" -p "windows.results=$1.results" >"$1.log" 2>&1 &
   # shellcheck disable=SC2034 # the scripts that source this file read it
   ycsb_pids[$1]=$!

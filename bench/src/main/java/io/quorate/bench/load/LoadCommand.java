@@ -216,7 +216,7 @@ public final class LoadCommand implements Callable<Integer> {
 
   private AsyncStore connect() throws IOException, ReflectiveOperationException {
     if (binding != null) {
-      return AsyncStore.of(new YcsbBinding(binding, bindingPath, List.of(), properties));
+      return AsyncStore.of(new YcsbBinding(binding, bindingPath, properties));
     }
     return etcd == null ? new AsyncStore.Sdk(target.open()) : new EtcdStore(etcd, target);
   }

@@ -83,7 +83,8 @@ public final class Endpoints implements AutoCloseable {
       throw new IllegalArgumentException("etcd's API selects a namespace by its port or by --user"
           + " NAMESPACE/NAME: remove --namespace and QUORATE_NAMESPACE");
     }
-    TransportConfig transport = options.transport().withIoThreads(1);
+    TransportConfig transport =
+        options.transport().withIoThreads(1).withMaxMessageBytes(Integer.MAX_VALUE);
     if (transport.tls().isEmpty() && addresses.contains("https://")) {
       throw new IllegalArgumentException("'" + addresses + "' requires TLS: set --cacert");
     }

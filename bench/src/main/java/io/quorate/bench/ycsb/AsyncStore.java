@@ -61,7 +61,7 @@ public interface AsyncStore extends AutoCloseable {
   static AsyncStore of(YcsbBinding binding) throws IOException, ReflectiveOperationException {
     ClassLoader loader = binding.newLoader();
     Thread.currentThread().setContextClassLoader(loader);
-    Class<?> type = loader.loadClass(binding.type());
+    Class<?> type = YcsbBinding.load(binding.type(), loader);
     Method connect;
     try {
       connect = type.getMethod("connect");

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Properties;
 import java.util.Set;
 import java.util.Vector;
@@ -148,13 +147,7 @@ final class AsyncWorkload extends CoreWorkload {
         int count,
         @Nullable Set<String> fields,
         Vector<HashMap<String, ByteIterator>> result) {
-      return collect(
-          "SCAN",
-          () -> records.scan(table, key, count).thenAccept(values -> {
-            if (values.isEmpty()) {
-              throw new NoSuchElementException("the record " + key + " was not loaded");
-            }
-          }));
+      return collect("SCAN", () -> records.scan(table, key, count));
     }
 
     @Override

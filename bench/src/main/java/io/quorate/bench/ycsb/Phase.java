@@ -1,7 +1,12 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.model.Bytes;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.LongStream;
+import site.ycsb.Utils;
+import site.ycsb.workloads.CoreWorkload;
 
 /**
  * One phase of YCSB: the load of the records, or the run of the workload on them.
@@ -9,9 +14,6 @@ import java.util.Properties;
  * @param warmupSeconds precede the measured time
  */
 record Phase(Kind kind, YcsbSettings settings, long warmupSeconds) {
-  /** Above this rate, a run with inserts and without a limit of operations ends early. */
-  private static final long OPERATIONS_PER_SECOND_MAX = 100_000;
-
   enum Kind {
     LOAD,
     RUN
@@ -21,20 +23,25 @@ record Phase(Kind kind, YcsbSettings settings, long warmupSeconds) {
     return kind == Kind.LOAD;
   }
 
-  /** Returns the number of operations; 0 for no limit. */
+  /** Returns the number of operations after the warm-up; 0 for no limit. */
   long operations() {
     return isLoad() ? settings.recordsToLoad() : settings.number("operationcount", 0);
   }
 
-  /** Returns the maximum duration with the warm-up; 0 for no limit. A load is never cut short. */
+  /** Returns the maximum duration after the warm-up; 0 for no limit. A load is never cut short. */
   long seconds() {
-    return isLoad() ? 0 : warmupSeconds + settings.number("maxexecutiontime", 0);
+    return isLoad() ? 0 : settings.number("maxexecutiontime", 0);
   }
 
   /** Returns the properties of YCSB's workload. */
   Properties properties() {
     Properties all = settings.properties();
-    all.setProperty("operationcount", Long.toString(operationCount()));
+    all.setProperty("dotransactions", Boolean.toString(!isLoad()));
+    // YCSB's zipfian distribution includes the keys that so many operations could insert, and
+    // draws again until a key exists. So a large number would change the shares of the keys.
+    all.setProperty(
+        "operationcount",
+        Long.toString(operations() > 0 ? operations() : settings.number("recordcount", 0)));
     all.setProperty("maxexecutiontime", Long.toString(seconds()));
     if (all.containsKey("insertstart")) {
       // Otherwise YCSB would load recordcount records from insertstart on.
@@ -43,20 +50,28 @@ record Phase(Kind kind, YcsbSettings settings, long warmupSeconds) {
     return all;
   }
 
-  /**
-   * Returns the limit for YCSB, which runs no operation with 0. Its zipfian distribution draws from
-   * all keys that so many operations could insert, until it finds one that exists. With a huge
-   * limit it would measure only this search.
-   */
-  private long operationCount() {
-    if (operations() > 0) {
-      return operations();
-    }
-    boolean searches = settings.proportion("insertproportion") > 0
-        && settings.text("requestdistribution", "").equals("zipfian");
-    return searches && seconds() > 0
-        ? Math.min(Integer.MAX_VALUE, seconds() * OPERATIONS_PER_SECOND_MAX)
-        : Integer.MAX_VALUE;
+  /** Returns this phase on a table to which earlier phases have added records. */
+  Phase afterInserts(long inserts) {
+    return inserts == 0 ? this : new Phase(kind, settings.withMoreRecords(inserts), warmupSeconds);
+  }
+
+  /** Returns the keys of up to 1,000 records, evenly spread over their numbers. */
+  List<Bytes> sampleOfKeys() {
+    long first = settings.number("insertstart", 0);
+    long count = settings.recordsToLoad();
+    long samples = Math.min(count, 1000);
+    return LongStream.range(0, samples)
+        .mapToObj(i -> key(first + i * count / samples))
+        .toList();
+  }
+
+  private Bytes key(long record) {
+    boolean hashed = settings.text("insertorder", "hashed").equals("hashed");
+    String number = Long.toString(hashed ? Utils.hash(record) : record);
+    String zeros =
+        "0".repeat((int) Math.max(0, settings.number("zeropadding", 1) - number.length()));
+    return Bytes.wrap(Records.key(
+        settings.text("table", CoreWorkload.TABLENAME_PROPERTY_DEFAULT), "user" + zeros + number));
   }
 
   /**
@@ -70,18 +85,15 @@ record Phase(Kind kind, YcsbSettings settings, long warmupSeconds) {
         : Optional.empty();
   }
 
-  boolean showsProgress() {
-    return settings.text("status", "true").equals("true");
-  }
-
   /** Returns whether a second ends one of the user's status intervals. */
   boolean showsProgressAt(long second) {
-    return showsProgress() && second % settings.number("status.interval", 1) == 0;
+    return settings.text("status", "true").equals("true")
+        && second % settings.number("status.interval", 1) == 0;
   }
 
-  /** Returns the progress line after so many seconds and operations, with the time left. */
+  /** Describes the progress after so many measured seconds and operations, with the time left. */
   String progress(long elapsed, long done, long rate) {
-    StringBuilder line = new StringBuilder().append(elapsed).append(" s: ").append(done);
+    StringBuilder line = new StringBuilder().append(done);
     long left = seconds() == 0 ? Long.MAX_VALUE : seconds() - elapsed;
     if (operations() > 0) {
       line.append(" of ").append(operations());

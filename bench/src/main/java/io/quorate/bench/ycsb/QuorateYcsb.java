@@ -10,8 +10,12 @@ public final class QuorateYcsb extends RecordBinding {
 
   @Override
   AsyncStore open(Properties properties) {
-    // As in the SDK's blocking client, the I/O thread wakes a waiting thread directly.
-    return new AsyncStore.Sdk(ConnectionOptions.of(properties)
-        .open(config -> config.withCallbackExecutor(Runnable::run)));
+    return forThreads(ConnectionOptions.of(properties));
+  }
+
+  /** As in the SDK's blocking client, the I/O thread wakes a waiting thread directly. */
+  static AsyncStore forThreads(ConnectionOptions connection) {
+    return new AsyncStore.Sdk(
+        connection.open(config -> config.withCallbackExecutor(Runnable::run)));
   }
 }

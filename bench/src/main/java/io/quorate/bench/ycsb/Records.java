@@ -38,7 +38,7 @@ final class Records {
   }
 
   /** The keys of YCSB's default table have no prefix. Those of another begin with its name. */
-  private static byte[] key(String table, String key) {
+  static byte[] key(String table, String key) {
     return (table.equals(CoreWorkload.TABLENAME_PROPERTY_DEFAULT) ? key : table + "/" + key)
         .getBytes(StandardCharsets.UTF_8);
   }
@@ -79,7 +79,13 @@ final class Records {
       number--;
     }
     String end = from.substring(0, number) + (char) ('9' + 1);
-    return store.range(key(table, from), key(table, end), limit);
+    return store.range(key(table, from), key(table, end), limit).thenApply(values -> {
+      // A scan begins at a record, so an empty result means that the load is missing.
+      if (values.isEmpty()) {
+        throw new NoSuchElementException("the record " + from + " was not loaded");
+      }
+      return values;
+    });
   }
 
   CompletableFuture<?> insert(String table, String key, Map<String, byte[]> fields) {

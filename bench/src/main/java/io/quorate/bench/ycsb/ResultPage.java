@@ -91,6 +91,9 @@ final class ResultPage {
   private String write() throws JsonProcessingException {
     String title = escape("YCSB: " + (runs.size() == 1 ? name(0) : runs.size() + " runs"));
     page.append("<title>" + title + "</title>\n<h1>" + title + "</h1>\n");
+    if (runs.size() > 1) {
+      page.append("<h2>Rates</h2>\n<pre>" + escape(YcsbText.rates(runs)) + "</pre>\n");
+    }
     List<Line> rates = new ArrayList<>();
     List<Line> stores = new ArrayList<>();
     List<Mark> marks = new ArrayList<>();

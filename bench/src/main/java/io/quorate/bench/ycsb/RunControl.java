@@ -1,6 +1,5 @@
 package io.quorate.bench.ycsb;
 
-import io.quorate.concurrent.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,34 +10,40 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 final class RunControl {
-  private final Phase phase;
-  private final Timeline timeline;
   private final boolean untilSteady;
   private final List<Long> warmupRates = new ArrayList<>();
   private final List<Long> measuredRates = new ArrayList<>();
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+  private volatile boolean measuring;
+  private volatile boolean steady;
 
   /** @param untilSteady whether the warm-up ends as soon as the rate is steady */
-  RunControl(Phase phase, Timeline timeline, boolean untilSteady) {
-    this.phase = phase;
-    this.timeline = timeline;
+  RunControl(Phase phase, boolean untilSteady) {
     this.untilSteady = untilSteady;
+    this.measuring = phase.warmupSeconds() == 0;
   }
 
-  /** Records the operations per second of the interval that ends at {@code second}. */
-  synchronized void addRate(long second, long rate) {
-    if (second <= timeline.warmupSeconds()) {
+  /** Records the successful operations of the last second. */
+  synchronized void addRate(long rate) {
+    if (measuring) {
+      measuredRates.add(rate);
+    } else if (!steady) {
       warmupRates.add(rate);
-      if (untilSteady && RateTrend.isSteady(warmupRates)) {
-        timeline.endWarmup(second);
-      }
-      return;
+      steady = untilSteady && RateTrend.isSteady(warmupRates);
     }
-    measuredRates.add(rate);
-    long saved = phase.warmupSeconds() - timeline.warmupSeconds();
-    if (saved > 0 && second >= phase.seconds() - saved) {
-      stop();
-    }
+  }
+
+  /** Returns whether the warm-up may end before its limit. */
+  boolean isSteady() {
+    return steady;
+  }
+
+  void endWarmup() {
+    measuring = true;
+  }
+
+  boolean isMeasuring() {
+    return measuring;
   }
 
   void stop() {
@@ -49,8 +54,9 @@ final class RunControl {
     return stopped.isDone();
   }
 
-  void onStop(Runnable action) {
-    Futures.ignore(stopped.thenRun(action));
+  /** Returns a future that completes when the phase is stopped. */
+  CompletableFuture<?> whenStopped() {
+    return stopped.copy();
   }
 
   /** Returns what a reader of the run's result must know about its warm-up. */
@@ -58,14 +64,14 @@ final class RunControl {
     if (RateTrend.isRising(measuredRates)) {
       return Optional.of("The rate was still rising during the measurement, from "
           + RateTrend.first(measuredRates) + " to " + RateTrend.last(measuredRates)
-          + " per second. Warm up longer: --operations 0 --seconds 60 --warmup 600 --until-steady");
+          + " per second. Warm up longer: --warmup 600 --until-steady");
     }
     if (!untilSteady) {
       return Optional.empty();
     }
     return Optional.of(
-        RateTrend.isSteady(warmupRates)
-            ? "The rate was steady after " + timeline.warmupSeconds() + " s."
+        steady
+            ? "The rate was steady after " + warmupRates.size() + " s."
             : "The warm-up ended before the rate was steady for a minute: raise --warmup.");
   }
 }

@@ -6,31 +6,39 @@ import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import site.ycsb.DB;
 
 /**
  * The system that YCSB measures, and the client by which it is reached.
  *
  * @param client name of the client, for the results
- * @param binding for YCSB's own client
  * @param store opens the asynchronous client
+ * @param binding is used by YCSB's threads in place of that client
+ * @param loader finds the workload and the exporter
  * @param stores counts the stores that are running
+ * @param regions lists the ranges of the regions, if the client knows them
  */
 record Target(
     String client,
-    YcsbBinding binding,
     Opener store,
+    Optional<Class<? extends DB>> binding,
+    ClassLoader loader,
     Supplier<CompletableFuture<Integer>> stores,
+    Supplier<CompletableFuture<List<KeyRange>>> regions,
     Runnable onClose)
     implements AutoCloseable {
   private static final Set<StoreState> RUNNING =
@@ -41,11 +49,16 @@ record Target(
 
   /** Opens an asynchronous client, which the caller closes. */
   interface Opener {
-    AsyncStore open() throws IOException, ReflectiveOperationException;
+    /**
+     * Connects a new client.
+     *
+     * @param blocking whether threads wait for all responses, and no callback runs long
+     */
+    AsyncStore open(boolean blocking) throws IOException, ReflectiveOperationException;
   }
 
   /** Connects to Quorate by the SDK, and checks that it responds to this user. */
-  static Target sdk(ConnectionOptions connection, List<String> jvmOptions) {
+  static Target sdk(ConnectionOptions connection) {
     QuorateClient client = connection.open();
     try {
       client.placement().awaitMembers().join();
@@ -58,10 +71,17 @@ record Target(
     }
     return new Target(
         "Quorate's SDK",
-        own(QuorateYcsb.class, connection.properties(), jvmOptions),
-        () -> new AsyncStore.Sdk(connection.open()),
+        blocking ->
+            blocking ? QuorateYcsb.forThreads(connection) : new AsyncStore.Sdk(connection.open()),
+        Optional.empty(),
+        Target.class.getClassLoader(),
         () -> client.placement().listStores().thenApply(stores ->
             (int) stores.stream().filter(Target::isRunning).count()),
+        () -> client
+            .placement()
+            .listRegions()
+            .thenApply(
+                regions -> regions.stream().map(each -> each.region().range()).toList()),
         client::close);
   }
 
@@ -72,7 +92,7 @@ record Target(
   }
 
   /** Connects by etcd's API, and checks that a server responds. */
-  static Target etcd(String addresses, ConnectionOptions connection, List<String> jvmOptions) {
+  static Target etcd(String addresses, ConnectionOptions connection) {
     EtcdStore store = new EtcdStore(addresses, connection);
     try {
       store.members().join();
@@ -85,27 +105,45 @@ record Target(
     }
     return new Target(
         "etcd's API",
-        own(EtcdYcsb.class, connection.properties(), jvmOptions),
-        () -> new EtcdStore(addresses, connection),
+        _ -> new EtcdStore(addresses, connection),
+        Optional.empty(),
+        Target.class.getClassLoader(),
         store::members,
+        Target::unknown,
         store::close);
   }
 
   /** Returns another system, by a YCSB binding or by a client in bench/peers. */
   static Target other(YcsbBinding binding) throws IOException {
+    ClassLoader loader = binding.newLoader();
+    Class<?> type = YcsbBinding.load(binding.type(), loader);
     return new Target(
         binding.type(),
-        binding.extendsDb() ? binding : PeerYcsb.around(binding),
-        () -> AsyncStore.of(binding),
-        () -> CompletableFuture.failedFuture(new UnsupportedOperationException()),
+        _ -> AsyncStore.of(binding),
+        DB.class.isAssignableFrom(type) ? Optional.of(type.asSubclass(DB.class)) : Optional.empty(),
+        loader,
+        Target::unknown,
+        Target::unknown,
         () -> {});
   }
 
-  private static YcsbBinding own(
-      Class<? extends RecordBinding> type, Map<String, String> properties, List<String> options) {
-    List<String> all = new ArrayList<>(options);
-    all.add(0, "-Dlogback.configurationFile=quorate-quiet-logback.xml");
-    return new YcsbBinding(type.getName(), YcsbBinding.ownClassPath(), all, properties);
+  /** Returns the number of regions, if there are several and one of them has all these keys. */
+  OptionalInt regionsIfOneHasAll(List<Bytes> keys) {
+    List<KeyRange> ranges = regions
+        .get()
+        .exceptionally(_ -> List.of())
+        // A stopped run must end although the cluster is down.
+        .completeOnTimeout(List.of(), 5, TimeUnit.SECONDS)
+        .join();
+    return ranges.size() > 1
+            && keys.size() > 1
+            && ranges.stream().anyMatch(range -> keys.stream().allMatch(range::contains))
+        ? OptionalInt.of(ranges.size())
+        : OptionalInt.empty();
+  }
+
+  private static <T> CompletableFuture<T> unknown() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException());
   }
 
   @Override

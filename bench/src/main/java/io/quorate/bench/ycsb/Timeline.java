@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -22,13 +20,6 @@ final class Timeline {
   private static final Set<String> SINGLE_OPERATIONS =
       Set.of("READ", "UPDATE", "INSERT", "SCAN", "DELETE");
 
-  /** An operation, and the name of its failure if it has failed. */
-  private static final Pattern RESULT = Pattern.compile(
-      "(" + READ_MODIFY_WRITE + "|" + String.join("|", SINGLE_OPERATIONS) + ")(?:-(.+))?");
-
-  /** Intervals last a second, and need not begin exactly at the end of the warm-up. */
-  private static final double MAX_OVERLAP_SECONDS = 0.5;
-
   /** The rate in a shorter interval would be mostly chance. */
   private static final double MIN_POINT_SECONDS = 0.5;
 
@@ -41,33 +32,28 @@ final class Timeline {
   private final boolean withParts;
   private final Map<String, List<Point>> points = new TreeMap<>();
   private final Map<String, Histogram> measured = new TreeMap<>();
-  private final Map<String, Long> counts = new TreeMap<>();
   private final List<Sample> successes = new ArrayList<>();
 
   /** Changes of the number of stores, by seconds since 1970. */
   private final List<Sample> stores = new ArrayList<>();
 
   private long startMillis = System.currentTimeMillis();
-  private long warmupSeconds;
   private long measuredSuccesses;
-  private double from = Double.POSITIVE_INFINITY;
+
+  /** The end of the warm-up; infinite until then. */
+  private double from;
+
   private double to;
-  private boolean respondedInWarmup;
 
   /** @param withParts whether each read-modify-write is also added as a read and as an update */
-  Timeline(long warmupSeconds, boolean withParts) {
-    this.warmupSeconds = warmupSeconds;
+  Timeline(boolean withWarmup, boolean withParts) {
+    this.from = withWarmup ? Double.POSITIVE_INFINITY : 0;
     this.withParts = withParts;
   }
 
-  /** Marks the time of the first operation. */
-  synchronized void start() {
-    startMillis = System.currentTimeMillis();
-  }
-
-  /** Converts a time of the wall clock, which YCSB's process shares with this one. */
-  synchronized double secondOf(long epochMillis) {
-    return (epochMillis - startMillis) / 1e3;
+  /** Sets the time of the first operation. */
+  synchronized void start(long epochMillis) {
+    startMillis = epochMillis;
   }
 
   /**
@@ -77,20 +63,15 @@ final class Timeline {
   synchronized void add(String kind, double start, double end, Histogram micros) {
     long count = micros.getTotalCount();
     long operations = weight(kind) * count;
-    counts.merge(kind, count, Long::sum);
-    if (start <= warmupSeconds) {
-      respondedInWarmup = true;
-    }
     successes.add(new Sample(end, (double) operations));
-    if (end - start >= MIN_POINT_SECONDS) {
+    if (end - start >= MIN_POINT_SECONDS && YcsbText.isLatency(kind)) {
       points
           .computeIfAbsent(kind, first -> new ArrayList<>())
           .add(new Point(end, count / (end - start), millis(micros, 50), millis(micros, 99)));
     }
-    if (warmupSeconds == 0 || start >= warmupSeconds - MAX_OVERLAP_SECONDS) {
-      from = Math.min(from, start);
+    if (start >= from) {
+      to = Math.max(to, end);
       if (count > 0) {
-        to = Math.max(to, end);
         measuredSuccesses += operations;
         measured.computeIfAbsent(kind, first -> new Histogram(3)).add(micros);
       }
@@ -98,11 +79,17 @@ final class Timeline {
   }
 
   /** Returns what a measurement adds to the number of successful operations. */
-  private int weight(String kind) {
+  int weight(String kind) {
     if (kind.equals(READ_MODIFY_WRITE)) {
       return withParts ? -1 : 1;
     }
     return SINGLE_OPERATIONS.contains(kind) ? 1 : 0;
+  }
+
+  /** Returns whether a kind of measurement has failed operations. */
+  static boolean isFailure(String kind) {
+    return !kind.equals(READ_MODIFY_WRITE)
+        && SINGLE_OPERATIONS.stream().anyMatch(operation -> kind.startsWith(operation + "-"));
   }
 
   private static double millis(Histogram micros, double percentile) {
@@ -129,32 +116,26 @@ final class Timeline {
     return changes;
   }
 
-  /** Shortens the warm-up. No later interval may have been added. */
-  synchronized void endWarmup(long second) {
-    warmupSeconds = second;
+  /** Lets the intervals from this time on count for the totals. */
+  synchronized void endWarmup(double second) {
+    from = second;
   }
 
   synchronized boolean hasMeasurements() {
-    return !measured.isEmpty();
-  }
-
-  /**
-   * Returns the counts of successes and failures, with those of the warm-up, in YCSB's text format.
-   */
-  synchronized String results() {
-    StringBuilder text = new StringBuilder();
-    counts.forEach((kind, count) -> {
-      Matcher result = RESULT.matcher(kind);
-      if (count > 0 && result.matches()) {
-        text.append(YcsbText.line(
-            result.group(1), result.group(2) == null ? "Return=OK" : "Return=ERROR", count));
-      }
-    });
-    return text.toString();
+    return measured.keySet().stream().anyMatch(YcsbText::isLatency);
   }
 
   synchronized long warmupSeconds() {
-    return warmupSeconds;
+    return Math.round(from);
+  }
+
+  synchronized double measuredSeconds() {
+    return to - from;
+  }
+
+  /** Returns the successful operations per second after the warm-up. */
+  synchronized double measuredRate() {
+    return Math.max(0, measuredSuccesses) / measuredSeconds();
   }
 
   synchronized Map<String, List<Point>> points() {
@@ -193,11 +174,9 @@ final class Timeline {
     if (measured.isEmpty()) {
       throw new IllegalStateException("no operation was measured; let the run last longer");
     }
-    // YCSB's intervals begin with the first response, so they omit a stall before it.
-    double seconds = to - (respondedInWarmup ? from : (double) warmupSeconds);
     StringBuilder text = new StringBuilder()
-        .append(YcsbText.line("OVERALL", "RunTime(ms)", Math.round(seconds * 1000)))
-        .append(YcsbText.line("OVERALL", "Throughput(ops/sec)", measuredSuccesses / seconds));
+        .append(YcsbText.line("OVERALL", "RunTime(ms)", Math.round(measuredSeconds() * 1000)))
+        .append(YcsbText.line("OVERALL", "Throughput(ops/sec)", measuredRate()));
     measured.forEach((kind, micros) -> {
       text.append(YcsbText.line(kind, "Operations", micros.getTotalCount()))
           .append(YcsbText.line(kind, "AverageLatency(us)", micros.getMean()))

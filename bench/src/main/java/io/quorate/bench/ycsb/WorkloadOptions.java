@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -36,7 +37,8 @@ final class WorkloadOptions {
   @Option(
       names = "--workload",
       paramLabel = "LETTER",
-      description = "Operations of one of YCSB's workloads, a to f. Default without -P: a.")
+      description =
+          "Operations of one of YCSB's workloads, a to f; or all: each in turn, after one load. Default without -P: a.")
   private @Nullable String letter;
 
   @Option(
@@ -106,20 +108,31 @@ final class WorkloadOptions {
   private boolean status;
 
   /**
-   * Reads the files, and returns the settings of the run.
+   * Reads the files, and returns the settings of each run by its name, in the order of the runs.
    *
    * @param others the settings of further options
    */
-  YcsbSettings settings(List<Setting> others) {
+  SequencedMap<String, YcsbSettings> runs(List<Setting> others) {
+    SequencedMap<String, YcsbSettings> runs = new LinkedHashMap<>();
+    if ("all".equalsIgnoreCase(letter)) {
+      YcsbWorkload.SEQUENCE.forEach(each -> runs.put(each.name(), settings(each, others)));
+    } else {
+      YcsbWorkload chosen = letter == null ? YcsbWorkload.A : YcsbWorkload.named(letter);
+      runs.put(name(chosen), settings(chosen, others));
+    }
+    return runs;
+  }
+
+  private YcsbSettings settings(YcsbWorkload chosen, List<Setting> others) {
     Map<String, String> defaults = new HashMap<>(files.isEmpty() ? WITHOUT_FILE : Map.of());
     if (files.isEmpty()) {
-      defaults.putAll(chosen().settings());
+      defaults.putAll(chosen.settings());
     }
     List<Setting> settings = new ArrayList<>();
     files.forEach(file -> settings.addAll(Setting.read(file)));
     if (letter != null) {
       // Like every option, it replaces the values of the files.
-      chosen()
+      chosen
           .settings()
           .forEach((name, value) -> settings.add(new Setting(name, value, "--workload")));
     }
@@ -157,14 +170,10 @@ final class WorkloadOptions {
     }
   }
 
-  private YcsbWorkload chosen() {
-    return letter == null ? YcsbWorkload.A : YcsbWorkload.named(letter);
-  }
-
   /** Returns the letter of the workload, or else the names of its files. */
-  String name() {
+  private String name(YcsbWorkload chosen) {
     return letter != null || files.isEmpty()
-        ? chosen().name()
+        ? chosen.name()
         : files.stream()
             .map(file -> String.valueOf(file.getFileName()))
             .collect(Collectors.joining(", "));

@@ -10,45 +10,48 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import site.ycsb.DB;
 
 /**
- * A YCSB binding and how it connects.
+ * The binding of another system, and how it connects.
  *
  * @param type name of its class
- * @param classPath class path of YCSB's client
- * @param options options of the JVM
+ * @param classPath where the class is; empty for the class path of this process
  * @param properties properties for the binding
  */
-public record YcsbBinding(
-    String type, String classPath, List<String> options, Map<String, String> properties) {
-  /** Returns the class path of this process, which has YCSB and Quorate's bindings. */
-  static String ownClassPath() {
-    return System.getProperty("java.class.path");
+public record YcsbBinding(String type, String classPath, Map<String, String> properties) {
+  /** Lets a binding see only the JDK and YCSB: its libraries may conflict with those of Quorate. */
+  private static final ClassLoader ONLY_YCSB =
+      new ClassLoader(ClassLoader.getPlatformClassLoader()) {
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+          if (!name.startsWith("site.ycsb.")) {
+            throw new ClassNotFoundException(name);
+          }
+          return DB.class.getClassLoader().loadClass(name);
+        }
+      };
+
+  /** Returns a class loader for the binding, which stays open until the process ends. */
+  ClassLoader newLoader() throws IOException {
+    return classPath.isEmpty()
+        ? YcsbBinding.class.getClassLoader()
+        : new URLClassLoader(classPathUrls(), ONLY_YCSB);
   }
 
   /**
-   * Returns whether YCSB can use the class itself. The clients in bench/peers need
-   * {@link PeerYcsb}.
+   * Loads a class of this process, or else of a binding.
    *
-   * @throws IllegalArgumentException if the class path lacks the class
+   * @throws IllegalArgumentException if neither has it
    */
-  boolean extendsDb() throws IOException {
-    try (URLClassLoader loader = newLoader()) {
-      return Stream.<Class<?>>iterate(
-              loader.loadClass(type), Objects::nonNull, Class::getSuperclass)
-          .anyMatch(each -> each.getName().equals(DB.class.getName()));
+  static Class<?> load(String name, ClassLoader ofBinding) {
+    boolean own = YcsbBinding.class.getResource("/" + name.replace('.', '/') + ".class") != null;
+    try {
+      return (own ? YcsbBinding.class.getClassLoader() : ofBinding).loadClass(name);
     } catch (ClassNotFoundException | NoClassDefFoundError e) {
       throw new IllegalArgumentException(
-          "cannot load " + type + ": check --db-path (" + e + ")", e);
+          "cannot load " + name + ": check --db-path (" + e + ")", e);
     }
-  }
-
-  /** Returns a class loader that sees only the class path of the binding. */
-  URLClassLoader newLoader() throws IOException {
-    return new URLClassLoader(classPathUrls(), ClassLoader.getPlatformClassLoader());
   }
 
   /**

@@ -5,23 +5,23 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.cli.option.LocalAddress;
-import io.quorate.concurrent.TaskScheduler;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.SplitKeys;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,12 +39,9 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class YcsbCommand implements Callable<Integer> {
+  private static final String RUN = "run ";
   private static final int EMBEDDED_STORES = 3;
   private static final int EMBEDDED_REGIONS = 8;
-  private static final int LOAD_IN_FLIGHT = 512;
-
-  /** Beyond it, operations at a fixed rate start late. That counts as their latency. */
-  private static final int MAX_IN_FLIGHT = 4096;
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -71,7 +68,7 @@ public final class YcsbCommand implements Callable<Integer> {
       names = "--warmup",
       paramLabel = "N",
       description =
-          "Seconds that the workload runs before the measured --seconds. Needs --operations 0. Default: 0.")
+          "Seconds that the workload runs before the measured --operations or --seconds. Default: 0.")
   private long warmup;
 
   @Option(
@@ -90,7 +87,7 @@ public final class YcsbCommand implements Callable<Integer> {
       names = "--html",
       paramLabel = "FILE",
       description =
-          "Also write the last phase as a page: rate, latency and number of stores over time, and the settings.")
+          "Also write the runs, or else the load, as a page: rate, latency and number of stores over time, and the settings.")
   private @Nullable Path html;
 
   @Option(
@@ -101,23 +98,32 @@ public final class YcsbCommand implements Callable<Integer> {
   @Option(
       names = "--db-path",
       paramLabel = "PATH",
-      description = "Class path of --db, which includes YCSB. Default: that of this command.")
+      description = "Class path of --db. Default: that of this command.")
   private String bindingPath = "";
 
+  /** The launcher reads it, because it starts the JVM. */
+  @SuppressWarnings("UnusedVariable")
   @Option(
       names = "--db-jvm-option",
       paramLabel = "OPTION",
-      description = "Option of the JVM of YCSB's client; repeatable.")
+      hidden = true,
+      description = "Option of this command's JVM, like those of QUORATE_JAVA_OPTS; repeatable.")
   private List<String> jvmOptions = List.of();
 
   @Mixin
   private ConnectionOptions connection = new ConnectionOptions();
 
+  private final List<RunResult> results = new ArrayList<>();
+
   @Override
   public Integer call() throws Exception {
-    YcsbSettings settings = workload.settings(optionsAsSettings());
-    List<Phase> phases = phases(settings);
+    SequencedMap<String, YcsbSettings> runs = workload.runs(optionsAsSettings());
+    YcsbSettings settings = runs.firstEntry().getValue();
+    SequencedMap<String, Phase> phases = phases(runs);
     check(settings);
+    if (runs.size() > 1) {
+      settings.forbid("exportfile", "with --workload all");
+    }
     warnOfUnused(settings);
     Properties properties = new Properties();
     properties.putAll(connection.properties());
@@ -126,16 +132,14 @@ public final class YcsbCommand implements Callable<Integer> {
     Optional<String> binding = settings.find("db");
     Optional<String> etcd = settings.find(EtcdYcsb.ENDPOINTS);
     if (binding.isPresent()) {
-      String path = bindingPath.isEmpty() ? YcsbBinding.ownClassPath() : bindingPath;
       return run(
-          phases,
-          Target.other(new YcsbBinding(binding.get(), path, jvmOptions, settings.ofBindings())));
+          phases, Target.other(new YcsbBinding(binding.get(), bindingPath, settings.ofBindings())));
     }
     if (etcd.isPresent()) {
       settings.forbid(QuorateYcsb.PLACEMENT, "with --etcd");
-      return run(phases, Target.etcd(etcd.get(), chosen, jvmOptions));
+      return run(phases, Target.etcd(etcd.get(), chosen));
     }
-    boolean mayEmbed = phases.size() > 1
+    boolean mayEmbed = settings.find("dotransactions").isEmpty()
         && settings.find(QuorateYcsb.PLACEMENT).isEmpty()
         && System.getenv("QUORATE_PD") == null
         && chosen.namespace().isEmpty()
@@ -165,54 +169,42 @@ public final class YcsbCommand implements Callable<Integer> {
     return settings;
   }
 
-  private List<Phase> phases(YcsbSettings settings) {
-    Phase load = new Phase(Phase.Kind.LOAD, settings, 0);
-    Phase run = new Phase(Phase.Kind.RUN, settings, warmup);
-    if (settings.text("dotransactions", "").equals("false")) {
+  /** Returns the phases by their names, in their order. */
+  private SequencedMap<String, Phase> phases(SequencedMap<String, YcsbSettings> runs) {
+    YcsbSettings first = runs.firstEntry().getValue();
+    SequencedMap<String, Phase> phases = new LinkedHashMap<>();
+    if (!first.isSet("dotransactions")) {
+      phases.put("load", new Phase(Phase.Kind.LOAD, first, 0));
+    }
+    if (first.text("dotransactions", "").equals("false")) {
       if (warmup != 0) {
         throw new IllegalArgumentException("--warmup does not go with load");
       }
-      return List.of(load);
+      return phases;
     }
-    long seconds = settings.number("maxexecutiontime", 0);
-    if (settings.find("operationcount").isEmpty() && seconds == 0) {
+    if (first.find("operationcount").isEmpty() && first.number("maxexecutiontime", 0) == 0) {
       throw new IllegalArgumentException(
           "the workload has no end: set operationcount or maxexecutiontime");
     }
-    if (warmup < 0 || (warmup > 0 && (seconds == 0 || run.operations() != 0))) {
-      throw new IllegalArgumentException(
-          "--warmup must not be negative, and needs --seconds and --operations 0");
+    if (warmup < 0) {
+      throw new IllegalArgumentException("--warmup must not be negative");
     }
-    return settings.isSet("dotransactions") ? List.of(run) : List.of(load, run);
+    runs.forEach(
+        (name, settings) -> phases.put(RUN + name, new Phase(Phase.Kind.RUN, settings, warmup)));
+    return phases;
   }
 
   /** Refuses the settings that the other options would leave without effect. */
   private void check(YcsbSettings settings) {
-    if (needsTimeline()) {
-      String condition = "with --async, --warmup or --html";
-      settings.require("exporter", YcsbProperties.TEXT_EXPORTER, condition);
-
-      settings.require("hdrhistogram.fileoutput", "false", condition);
-      settings.forbid("hdrhistogram.output.path", condition);
-    }
     if (untilSteady && warmup == 0) {
       throw new IllegalArgumentException("--until-steady needs --warmup as its limit");
-    }
-    if (untilSteady && !async) {
-      // YCSB's client reports these only if it runs to its own end.
-      String condition = "with --until-steady, unless you add --async";
-      settings.require("dataintegrity", "false", condition);
-      settings.require("measurement.trackjvm", "false", condition);
     }
     if (async) {
       YcsbProperties.OF_YCSB_CLIENT.stream()
           .filter(name -> !settings.isFromFile(name))
           .forEach(name -> settings.forbid(name, "with --async"));
       settings.require("workload", YcsbProperties.CORE_WORKLOAD, "with --async");
-      if (!jvmOptions.isEmpty()) {
-        throw new IllegalArgumentException(
-            "--async starts no JVM: use QUORATE_JAVA_OPTS instead of --db-jvm-option");
-      }
+      settings.require("exporter", YcsbProperties.TEXT_EXPORTER, "with --async");
     }
     if (!bindingPath.isEmpty() && settings.find("db").isEmpty()) {
       throw new IllegalArgumentException("--db-path needs --db");
@@ -227,7 +219,7 @@ public final class YcsbCommand implements Callable<Integer> {
     if (async) {
       YcsbProperties.OF_YCSB_CLIENT.stream().filter(settings::isFromFile).forEach(unused::add);
     }
-    if (!measurementType(settings).equals(settings.measurementType())) {
+    if (async && !settings.measurementType().equals("hdrhistogram")) {
       unused.add("measurementtype");
     }
     if (!unused.isEmpty()) {
@@ -236,26 +228,16 @@ public final class YcsbCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the type in effect. YCSB's other types cannot omit a warm-up. */
-  private String measurementType(YcsbSettings settings) {
-    String type = settings.measurementType();
-    return async || warmup > 0 || (html != null && type.equals("timeseries"))
-        ? "hdrhistogram"
-        : type;
-  }
-
   private boolean printsTable(YcsbSettings settings) {
-    return settings.exportsText() && !raw && measurementType(settings).equals("hdrhistogram");
-  }
-
-  private boolean needsTimeline() {
-    return async || warmup > 0 || html != null;
+    return settings.exportsText()
+        && !raw
+        && (async || settings.measurementType().equals("hdrhistogram"));
   }
 
   /** Returns an empty value if no cluster responds and one may be started instead. */
   private Optional<Target> connect(ConnectionOptions chosen, boolean mayEmbed) {
     try {
-      return Optional.of(Target.sdk(chosen, jvmOptions));
+      return Optional.of(Target.sdk(chosen));
     } catch (RuntimeException e) {
       Failure failure = Failure.of(e);
       if (failure.exitCode() != ExitCode.UNAVAILABLE) {
@@ -272,7 +254,8 @@ public final class YcsbCommand implements Callable<Integer> {
     }
   }
 
-  private int runEmbedded(List<Phase> phases, Properties properties) throws Exception {
+  private int runEmbedded(SequencedMap<String, Phase> phases, Properties properties)
+      throws Exception {
     report("No cluster on " + ConnectionOptions.DEFAULT_PD + ": starting an embedded one of "
         + EMBEDDED_STORES + " stores and " + EMBEDDED_REGIONS + " regions for this run.");
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
@@ -280,151 +263,122 @@ public final class YcsbCommand implements Callable<Integer> {
         .splitKeys(SplitKeys.evenly(EMBEDDED_REGIONS, "user"))
         .start()) {
       properties.setProperty(QuorateYcsb.PLACEMENT, cluster.pdAddresses());
-      return run(phases, Target.sdk(ConnectionOptions.of(properties), jvmOptions));
+      return run(phases, Target.sdk(ConnectionOptions.of(properties)));
     }
   }
 
-  private int run(List<Phase> phases, Target target) throws Exception {
-    try (target;
-        AsyncStore store = async ? target.store().open() : null) {
-      for (Phase phase : phases) {
-        boolean last = !phase.isLoad() || phases.size() == 1;
-        Timeline timeline = new Timeline(phase.warmupSeconds(), /* withParts= */ !async);
-        RunControl control = new RunControl(phase, timeline, untilSteady);
-        StopSignal signal = new StopSignal(control::stop);
-        try (TaskScheduler counter = new TaskScheduler("store-count")) {
-          if (html != null) {
-            countStores(target, timeline);
-            counter
-                .task("count of the stores", () -> countStores(target, timeline))
-                .every(Duration.ofSeconds(1));
-          }
-          String measured = store == null
-              ? runThreads(phase, target, timeline, control)
-              : runAsync(phase, store, timeline, control, last);
-          if (control.isStopped() && measured.isEmpty()) {
-            report("The run was stopped before it had a measurement.");
-            return ExitCode.NO;
-          }
-          boolean succeeded = print(phase, measured);
-          if (!phase.isLoad()) {
-            control.remark().ifPresent(this::report);
-          }
-          if ((last || control.isStopped()) && !measured.isEmpty()) {
-            save(phase, target, measured, timeline);
-          }
-          if (!succeeded || (control.isStopped() && !last)) {
-            return ExitCode.NO;
-          }
-        } finally {
-          signal.release();
-        }
-      }
-      return ExitCode.OK;
+  private int run(SequencedMap<String, Phase> phases, Target target) throws Exception {
+    YcsbSettings settings = phases.firstEntry().getValue().settings();
+    PrintStream standardOutput = System.out;
+    // Other bindings and YCSB's raw measurements print to it, but it is reserved for the results.
+    boolean redirects =
+        settings.find("db").isPresent() || settings.measurementType().endsWith("raw");
+    if (redirects) {
+      System.setOut(System.err);
     }
-  }
-
-  private static void countStores(Target target, Timeline timeline) {
-    double count = target
-        .stores()
-        .get()
-        .handle((stores, failure) -> failure == null ? (double) stores : Double.NaN)
-        .join();
-    timeline.addStores(System.currentTimeMillis(), count);
-  }
-
-  /** Runs a phase with YCSB's client, and returns the measurements. */
-  private String runThreads(Phase phase, Target target, Timeline timeline, RunControl control)
-      throws IOException, InterruptedException {
-    YcsbSettings settings = phase.settings();
-    // After Ctrl-C, the timeline is the only source of a table.
-    boolean logged =
-        needsTimeline() || (printsTable(settings) && !settings.isSet("hdrhistogram.fileoutput"));
-    Consumer<String> errors = line -> {
-      boolean shown = YcsbText.status(line)
-          .filter(at -> logged)
-          .map(at -> phase.showsProgressAt(at.second()))
-          .orElse(phase.showsProgress() || !YcsbText.isStatus(line));
-      if (shown) {
-        (raw ? Optional.of(line) : YcsbText.progress(line, phase)).ifPresent(this::report);
-      }
-    };
-    YcsbRun run = new YcsbRun(phase, target.binding(), measurementType(settings), control);
-    String whole = run.run(logged ? timeline : null, errors, spec.commandLine().getOut());
-    if (control.isStopped() && whole.isEmpty()) {
-      return totals(phase, timeline, control);
-    }
-    if (phase.isLoad()) {
-      // In a load, YCSB itself counts only the successes.
-      return whole;
-    }
-    return phase.warmupSeconds() == 0 || !YcsbText.hasSuccess(whole)
-        ? YcsbText.withRateOfSuccesses(whole)
-        : timeline.export(phase.settings().percentiles()) + YcsbText.results(whole);
-  }
-
-  /**
-   * Runs a phase with the asynchronous client, and returns the measurements.
-   *
-   * @param last false for a load that only prepares the run, and so has no limit of its rate
-   */
-  private String runAsync(
-      Phase phase, AsyncStore store, Timeline timeline, RunControl control, boolean last)
-      throws InterruptedException {
-    new Records(store, phase.properties()).connect(phase.properties());
-    AsyncWorkload work = new AsyncWorkload(store, phase.properties());
-    long rate = last ? phase.settings().number("target", 0) : 0;
-    int threads = last ? (int) phase.settings().number("threadcount", 1) : LOAD_IN_FLIGHT;
-    new AsyncRun(phase, timeline, control, this::report)
-        .run(phase.isLoad() ? work::load : work::next, rate, rate == 0 ? threads : MAX_IN_FLIGHT);
-    return totals(phase, timeline, control);
-  }
-
-  private static String totals(Phase phase, Timeline timeline, RunControl control) {
-    return control.isStopped() && !timeline.hasMeasurements()
-        ? ""
-        : timeline.export(phase.settings().percentiles()) + timeline.results();
-  }
-
-  /** Prints the measurements of a phase. Returns whether all its operations succeeded. */
-  private boolean print(Phase phase, String measured) {
-    YcsbSettings settings = phase.settings();
     PrintWriter out = spec.commandLine().getOut();
-    if (settings.exportsText()) {
-      out.println(phase.isLoad() ? "-- load" : "-- run " + workload.name());
+    PhaseExecutor.Mode mode = new PhaseExecutor.Mode(async, raw, /* countsStores= */ html != null);
+    try (target;
+        PhaseExecutor executor = new PhaseExecutor(target, mode, out, this::report)) {
+      boolean succeeded = runPhases(phases, target, executor);
+      if (results.size() > 1 && settings.exportsText()) {
+        out.println("-- rates");
+        out.print(YcsbText.rates(results));
+        out.flush();
+      }
+      return succeeded ? ExitCode.OK : ExitCode.NO;
+    } finally {
+      if (redirects) {
+        System.setOut(standardOutput);
+      }
     }
-    out.print(
-        printsTable(settings)
-            ? YcsbText.table(measured, settings.percentiles(), phase.updateRule())
-            : measured);
-    out.flush();
-    if (YcsbText.hasFailure(measured)) {
-      report("Some operations failed: see the lines with a Return= value other than OK.");
-      return false;
-    }
-    if (!YcsbText.hasSuccess(measured)) {
-      report("YCSB's client has completed no operation: see its messages above.");
-      return false;
+  }
+
+  /** Ends at the first phase that fails or is stopped. Returns whether all have succeeded. */
+  private boolean runPhases(
+      SequencedMap<String, Phase> phases, Target target, PhaseExecutor executor) throws Exception {
+    long inserts = 0;
+    for (Map.Entry<String, Phase> entry : phases.entrySet()) {
+      Phase phase = entry.getValue().afterInserts(inserts);
+      boolean last = entry.getKey().equals(phases.lastEntry().getKey());
+      boolean prepares = phase.isLoad() && !last;
+      RunControl control = new RunControl(phase, untilSteady);
+      StopSignal signal = new StopSignal(control::stop);
+      try {
+        PhaseExecutor.Measured measured = executor.execute(phase, control, prepares);
+        if (measured.totals().isEmpty()) {
+          report("The phase has completed no operation"
+              + (phase.warmupSeconds() > 0 ? " after its warm-up." : "."));
+          return false;
+        }
+        print(entry.getKey(), phase, measured);
+        if (!phase.isLoad()) {
+          control.remark().ifPresent(this::report);
+          inserts += measured.counts().successes("INSERT");
+        }
+        if (!prepares || control.isStopped()) {
+          save(entry.getKey(), phase, target, measured, /* several= */ phases.size() > 2);
+        }
+        if (measured.counts().hasFailure()) {
+          report(
+              "Some operations failed: see the warnings, and the lines with a Return= value other than OK.");
+          return false;
+        }
+        if (control.isStopped()) {
+          return last;
+        }
+      } finally {
+        signal.release();
+      }
     }
     return true;
   }
 
-  /** Writes the page and YCSB's {@code exportfile}. */
-  private void save(Phase phase, Target target, String measured, Timeline timeline)
+  private void print(String title, Phase phase, PhaseExecutor.Measured measured) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (phase.settings().exportsText()) {
+      out.println("-- " + title);
+    }
+    out.print(printsTable(phase.settings()) ? table(phase, measured) : measured.exported());
+    out.flush();
+  }
+
+  private static String table(Phase phase, PhaseExecutor.Measured measured) {
+    return YcsbText.table(measured.totals(), phase.settings().percentiles(), phase.updateRule());
+  }
+
+  /**
+   * Adds a result, and writes the page and YCSB's {@code exportfile}.
+   *
+   * @param several whether the command runs several workloads
+   */
+  private void save(
+      String title, Phase phase, Target target, PhaseExecutor.Measured measured, boolean several)
       throws IOException {
     YcsbSettings settings = phase.settings();
     Optional<String> export = settings.find("exportfile");
     if (export.isPresent()) {
-      Files.writeString(Path.of(export.get()), measured);
+      Files.writeString(Path.of(export.get()), measured.exported());
     }
+    Map<String, String> shown = settings.publishable();
+    shown.put("client", target.client() + (async ? ", asynchronous" : ", YCSB's threads"));
+    phase.updateRule().ifPresent(rule -> shown.put("each update", rule));
+    target.regionsIfOneHasAll(phase.sampleOfKeys()).ifPresent(regions -> {
+      shown.put("regions with records", "1 of " + regions);
+      if (results.isEmpty()) {
+        report(
+            "quorate: warning: all records are in one of " + regions
+                + " regions, so one leader serves them. Split that region, or use keys that the borders of the regions divide.");
+      }
+    });
+    String workload = title.replaceFirst("^" + RUN, "");
+    String name = settings
+        .find("label")
+        .map(label -> several ? label + " " + workload : label)
+        .orElse(workload + " by " + target.client());
+    results.add(RunResult.of(name, shown, table(phase, measured), measured.timeline()));
     if (html != null) {
-      Map<String, String> shown = settings.publishable();
-      shown.put("client", target.client() + (async ? ", asynchronous" : ", YCSB's threads"));
-      phase.updateRule().ifPresent(rule -> shown.put("each update", rule));
-      String name = settings.text(
-          "label", (phase.isLoad() ? "load" : workload.name()) + " by " + target.client());
-      String table = YcsbText.table(measured, settings.percentiles(), phase.updateRule());
-      Files.writeString(html, ResultPage.of(List.of(RunResult.of(name, shown, table, timeline))));
+      Files.writeString(html, ResultPage.of(results));
     }
   }
 

@@ -20,7 +20,7 @@ final class YcsbProperties {
   static final String JSON_EXPORTER =
       "site.ycsb.measurements.exporter.JSONArrayMeasurementsExporter";
 
-  /** The properties that only YCSB's own client applies. */
+  /** The properties that apply only to a run with threads. */
   static final List<String> OF_YCSB_CLIENT = List.of(
       "core_workload_insertion_retry_limit",
       "core_workload_insertion_retry_interval",

@@ -1,5 +1,6 @@
 package io.quorate.bench.ycsb;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,13 @@ final class YcsbSettings {
       throw setting.refusal("is not a property of YCSB's core workload or of this binding: "
           + meant.map(name -> "did you mean '" + name + "'?").orElse("correct or remove it"));
     }
+  }
+
+  YcsbSettings withMoreRecords(long records) {
+    List<Setting> all = new ArrayList<>(given.values());
+    all.add(new Setting(
+        "recordcount", Long.toString(number("recordcount", 0) + records), "--workload"));
+    return new YcsbSettings(values, all);
   }
 
   boolean isFromFile(String name) {

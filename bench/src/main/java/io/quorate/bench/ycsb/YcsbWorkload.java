@@ -31,6 +31,9 @@ public enum YcsbWorkload {
       "zipfian",
       Map.of("readproportion", "0.5", "readmodifywriteproportion", "0.5"));
 
+  /** Those that insert come last, so that the others run on the loaded records. */
+  static final List<YcsbWorkload> SEQUENCE = List.of(A, B, C, F, D, E);
+
   static final List<String> PROPORTIONS = List.of(
       "readproportion",
       "updateproportion",

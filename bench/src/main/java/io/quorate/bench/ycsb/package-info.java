@@ -1,4 +1,4 @@
-/** YCSB for Quorate: a binding, the core workloads, and a launcher of YCSB's own client. */
+/** YCSB for Quorate: its bindings, and the command that runs YCSB's workloads. */
 @NullMarked
 package io.quorate.bench.ycsb;
 

@@ -15,10 +15,11 @@ class AsyncRunTest {
       Supplier<AsyncRun.Operation> operations, int count, int rate, int maxInFlight)
       throws InterruptedException {
     Phase phase = new Phase(Phase.Kind.RUN, YcsbSettingsTest.parse("--operations=" + count), 0);
-    Timeline timeline = new Timeline(0, /* withParts= */ false);
-    new AsyncRun(phase, timeline, new RunControl(phase, timeline, false), line -> {})
-        .run(operations, rate, maxInFlight);
-    return timeline.export(List.of(50.0)) + timeline.results();
+    Timeline timeline = new Timeline(/* withWarmup= */ false, /* withParts= */ false);
+    OperationCounts counts = new OperationCounts(_ -> {});
+    new PhaseRun(phase, new RunControl(phase, false), timeline, counts, _ -> {})
+        .run(new AsyncRun(operations, maxInFlight, counts), rate);
+    return timeline.export(List.of(50.0)) + counts.results();
   }
 
   @Test

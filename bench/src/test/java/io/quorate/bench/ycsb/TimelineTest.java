@@ -10,11 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TimelineTest {
-  private final Timeline timeline = new Timeline(1, /* withParts= */ true);
+  private final Timeline timeline = new Timeline(/* withWarmup= */ true, /* withParts= */ true);
+
+  @BeforeEach
+  void warmUpForASecond() {
+    timeline.endWarmup(1);
+  }
 
   private void add(String kind, int second, long micros, int count) {
     Histogram latencies = new Histogram(3);
@@ -57,14 +63,16 @@ class TimelineTest {
 
   @Test
   void pagesShowWhenTheStoresChangedAndCanBeCombined(@TempDir Path directory) throws IOException {
-    long start = Math.round(-1000 * timeline.secondOf(0));
+    long start = 1_000_000;
+    timeline.start(start);
     double[] counts = {2, 3, 3, Double.NaN, 3, 6};
     for (int i = 0; i < counts.length; i++) {
       timeline.addStores(start + 1000L * (i - 2) + 100, counts[i]);
       add("READ", i, 1000, i == 2 ? 0 : 100);
     }
     RunResult grown = RunResult.of("</script>", Map.of("threadcount", "8"), "table", timeline);
-    RunResult other = RunResult.of("other", Map.of("threadcount", "9"), "", new Timeline(0, true));
+    RunResult other =
+        RunResult.of("other", Map.of("threadcount", "9"), "", new Timeline(false, true));
     Path page = Files.writeString(directory.resolve("page.html"), ResultPage.of(List.of(grown)));
 
     assertThat(ResultPage.read(page)).containsExactly(grown);
@@ -100,13 +108,5 @@ class TimelineTest {
     timeline.add("READ", 0, 5, slow);
     add("READ", 5, 1000, 10);
     assertThat(timeline.export(List.of())).contains("MaxLatency(us), 1000\n");
-  }
-
-  @Test
-  void resultsCountTheFailuresOfTheWarmUp() {
-    add("READ-NOT_FOUND", 0, 1, 2);
-    add(Timeline.READ_MODIFY_WRITE, 1, 1, 3);
-    assertThat(timeline.results().lines())
-        .containsExactly("[READ-MODIFY-WRITE], Return=OK, 3", "[READ], Return=ERROR, 2");
   }
 }

@@ -32,7 +32,10 @@ class YcsbSettingsTest {
   private Path directory;
 
   static YcsbSettings parse(String... arguments) {
-    return CommandLine.populateCommand(new WorkloadOptions(), arguments).settings(List.of());
+    return CommandLine.populateCommand(new WorkloadOptions(), arguments)
+        .runs(List.of())
+        .firstEntry()
+        .getValue();
   }
 
   private String file(byte[] content) throws IOException {

@@ -28,34 +28,8 @@ class YcsbTextTest {
 
   @Test
   void progressIsOneShortLine() {
-    assertThat(YcsbText.progress(
-            "2026-01-01 10:00:00:000 0 sec: 0 operations; est completion in 106751991167300 days 15 hours",
-            LOAD))
-        .isEmpty();
-    assertThat(YcsbText.progress(
-            "2026-01-01 10:00:02:000 2 sec: 900 operations; 450.5 current ops/sec; est completion in 9 seconds [READ: Count=4]",
-            LOAD))
-        .contains("2 s: 900 of 90000 records, 450 per second, 3 min 18 s left");
-    assertThat(YcsbText.progress("DBWrapper: report latency for each error is false", LOAD))
-        .isEmpty();
-    assertThat(YcsbText.progress("Error inserting, not retrying any more.", LOAD))
-        .isPresent();
-  }
-
-  @Test
-  void ratesOmitFailedOperations() {
-    assertThat(YcsbText.status(
-            "10:00:02:000 2 sec: 900 operations; 400.5 current ops/sec; [READ: Count=100, Max=9]"
-                + " [READ-FAILED: Count=200] [UPDATE-NOT_FOUND: Count=100] [VERIFY: Count=100]"))
-        .contains(new YcsbText.Status(2, 900, 100));
-    assertThat(YcsbText.withRateOfSuccesses("""
-        [OVERALL], Throughput(ops/sec), 400.0
-        [READ], Return=OK, 100
-        [READ], Return=NOT_FOUND, 200
-        [UPDATE], Return=ERROR, 100
-        [VERIFY], Return=OK, 100
-        """))
-        .startsWith("[OVERALL], Throughput(ops/sec), 100.0\n");
+    assertThat(LOAD.progress(2, 900, 450))
+        .isEqualTo("900 of 90000 records, 450 per second, 3 min 18 s left");
   }
 
   @Test
@@ -64,7 +38,6 @@ class YcsbTextTest {
         [OVERALL], RunTime(ms), 2500
         [OVERALL], Throughput(ops/sec), 400.2
         [TOTAL_GCs], Count, 3
-        [CLEANUP], Operations, 16
         [READ], Operations, 1000
         [READ], AverageLatency(us), 1234.5
         [READ], MaxLatency(us), 9000

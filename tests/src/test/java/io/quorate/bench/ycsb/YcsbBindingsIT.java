@@ -1,12 +1,12 @@
 package io.quorate.bench.ycsb;
 
 import static io.quorate.bench.ycsb.YcsbRunIT.MIXED;
-import static io.quorate.bench.ycsb.YcsbRunIT.QUICK_JVM;
 import static io.quorate.bench.ycsb.YcsbRunIT.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.auth.ClusterKey;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.embedded.EmbeddedCluster;
@@ -18,8 +18,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.Vector;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import site.ycsb.BasicDB;
+import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;
 import site.ycsb.Status;
 
@@ -36,8 +41,7 @@ import site.ycsb.Status;
 @Timeout(300)
 class YcsbBindingsIT {
   private static final String BASIC_RUN =
-      "bench ycsb run -db site.ycsb.BasicDB -p basicdb.verbose=false --workload c -threads 1 "
-          + QUICK_JVM;
+      "bench ycsb run -db site.ycsb.BasicDB -p basicdb.verbose=false --workload c -threads 1";
 
   @TempDir
   private Path directory;
@@ -50,7 +54,7 @@ class YcsbBindingsIT {
         EtcdProcess.start(EtcdProcess.installed().orElseThrow(), directory, FreePorts.take(2))) {
       String ycsb = "bench ycsb --timeout=60s --etcd http://" + etcd.address();
       quorate(0, ycsb + " load --async -P", file);
-      assertThat(quorate(0, ycsb + " run -P", file, QUICK_JVM)).contains("\nverify ", "\nscan ");
+      assertThat(quorate(0, ycsb + " run -P", file)).contains("\nverify ", "\nscan ");
     }
   }
 
@@ -130,8 +134,7 @@ class YcsbBindingsIT {
     assertThat(quorate(
             0,
             "bench ycsb -t -db site.ycsb.BasicDB -p basicdb.verbose=false -p basicdb.simulatedelay=2"
-                + " --workload e --records 1000 --operations 0 --warmup 1 --seconds 4 -threads 2",
-            QUICK_JVM))
+                + " --workload e --records 1000 --operations 0 --warmup 1 --seconds 4 -threads 2"))
         .containsPattern("\nscan +[1-9]");
   }
 
@@ -148,15 +151,17 @@ class YcsbBindingsIT {
         .containsPattern("\nread +50 +\\d")
         .contains("client's heap in MB")
         .doesNotContain("used_mem", "NaN", "bucket");
-    assertThat(output.lines().filter(line -> line.matches("RawREAD,\\d+,\\d+")))
+    assertThat(output.lines().filter(line -> line.matches("READ,\\d+,\\d+")))
         .hasSize(type.equals("raw") ? 50 : 0);
   }
 
+  /** BasicDB returns no fields, so every check fails. */
   @Test
-  void aStoppedRunLeavesItsTableAndPage() throws Exception {
+  void aStoppedRunLeavesItsTableAndPageWithTheWrongValues() throws Exception {
     Path page = directory.resolve("page.html");
     Path output = directory.resolve("output");
-    String command = "../quorate " + BASIC_RUN + " --operations 0 --seconds 200 --rate 20 --html";
+    String command = "../quorate " + BASIC_RUN
+        + " --operations 0 --seconds 200 --rate 20 -p dataintegrity=true --db-jvm-option=-XX:TieredStopAtLevel=1 --html";
     Process run = new ProcessBuilder(
             Stream.concat(Stream.of(command.split(" ")), Stream.of(page.toString()))
                 .toList())
@@ -171,8 +176,65 @@ class YcsbBindingsIT {
       run.destroy();
     }
     assertThat(run.waitFor()).isNotZero();
-    assertThat(output).content().containsPattern("\nread +[1-9]");
+    assertThat(output).content().containsPattern("\nread +[1-9]").contains("verify failed: ");
     assertThat(ResultPage.read(page).get(0).table()).containsPattern("\nread +[1-9]");
+  }
+
+  @Test
+  void eightThreadsHoldScansOfEightyMegabytes() throws Exception {
+    Path output = directory.resolve("output");
+    String command =
+        "../quorate bench ycsb run --workload e --operations 8 -threads 8 -p insertproportion=0"
+            + " --db-jvm-option=-XX:TieredStopAtLevel=1 --db-path target/test-classes:../bench/target/lib/* -db "
+            + LargeScans.class.getName();
+    Process run = new ProcessBuilder(command.split(" "))
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile())
+        .start();
+    try {
+      assertThat(run.waitFor()).as(Files.readString(output)).isZero();
+    } finally {
+      run.destroy();
+    }
+    assertThat(output).content().containsPattern("\nscan +8 ");
+  }
+
+  /** Completes eight scans when all of them have their results. */
+  public static final class LargeScans extends BasicDB {
+    private static final CountDownLatch FILLED = new CountDownLatch(8);
+
+    // YCSB's interface requires the legacy collections.
+    @SuppressWarnings({"JdkObsolete", "NonApiType"})
+    @Override
+    public Status scan(
+        String table,
+        String key,
+        int count,
+        Set<String> fields,
+        Vector<HashMap<String, ByteIterator>> result) {
+      for (int i = 0; i < 800; i++) {
+        result.add(new HashMap<>(Map.of("field0", new ByteArrayByteIterator(new byte[100_000]))));
+      }
+      FILLED.countDown();
+      try {
+        return FILLED.await(30, TimeUnit.SECONDS) && result.size() == 800
+            ? Status.OK
+            : Status.ERROR;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return Status.ERROR;
+      }
+    }
+  }
+
+  @Test
+  void jsonHasOnlyTheMeasuredOperations() throws IOException {
+    String output =
+        quorate(0, BASIC_RUN + " --operations 30 --rate 100 --warmup 1 --json -p status=false");
+    assertThat(new ObjectMapper().readTree(output))
+        .filteredOn(row -> row.path("measurement").asText().equals("Operations"))
+        .singleElement()
+        .satisfies(row -> assertThat(row.path("value").asInt()).isEqualTo(30));
   }
 
   @Test
@@ -180,8 +242,7 @@ class YcsbBindingsIT {
     assertThat(quorate(
             ExitCode.NO,
             "bench ycsb run --workload c -threads 1 -db",
-            ThrowingBinding.class.getName(),
-            QUICK_JVM))
+            ThrowingBinding.class.getName()))
         .contains("broken binding", "completed no operation");
   }
 

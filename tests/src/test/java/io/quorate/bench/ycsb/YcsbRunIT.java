@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,13 +27,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code quorate bench ycsb} on a cluster of two regions. Each test has its own keys. */
 @Timeout(300)
 class YcsbRunIT {
-  /** For YCSB's process, which lives for seconds. */
-  static final String QUICK_JVM = "--db-jvm-option=-XX:TieredStopAtLevel=1";
-
   /** All kinds of operations on YCSB's standard record, with a check of each value that is read. */
   static final String MIXED = """
       recordcount=200
@@ -150,10 +149,10 @@ class YcsbRunIT {
 
       ycsb(0, "load --async --namespace shop -p insertcount=120 -P", file);
       assertThat(keys(shop, "user")).hasSize(121);
-      ycsb(0, "load --namespace shop -p insertstart=120 -P", file, QUICK_JVM);
+      ycsb(0, "load --namespace shop -p insertstart=120 -P", file);
       assertThat(keys(shop, "user")).hasSize(201);
     }
-    String run = ycsb(0, "run --namespace shop -target 200 -P", file, QUICK_JVM, "--html", page);
+    String run = ycsb(0, "run --namespace shop -target 200 -P", file, "--html", page);
 
     assertThat(run)
         .contains("\nverify ", "\nscan ", " of 400 operations")
@@ -171,10 +170,70 @@ class YcsbRunIT {
   }
 
   @Test
+  void oneCommandRunsAllWorkloadsAndGivesOnePage() throws IOException {
+    Path page = directory.resolve("all.html");
+
+    String output =
+        ycsb(0, "--workload all --records 100 --operations 300 -p table=all --html", page);
+
+    assertThat(output)
+        .containsOnlyOnce("-- load")
+        .containsPattern("(?s)-- rates.*\nE by Quorate's SDK +[1-9]");
+    assertThat(ResultPage.read(page))
+        .map(run -> run.name().charAt(0))
+        .containsExactly('A', 'B', 'C', 'F', 'D', 'E');
+    assertThat(page).content().containsPattern("<h2>Rates</h2>\n<pre>run .*\nA by .* [1-9]");
+    int inserts = Pattern.compile("\ninsert +(\\d+)")
+        .matcher(output)
+        .results()
+        .mapToInt(row -> Integer.parseInt(row.group(1)))
+        .sum();
+    assertThat(keys(cluster.client(), "all/"))
+        .as("no insert overwrites a record")
+        .hasSize(inserts);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-s", "--async"})
+  void aWarmUpPrecedesTheOperationsOfAFile(String client) throws IOException {
+    Path file =
+        file("recordcount=20\noperationcount=50\nreadproportion=1\nupdateproportion=0\ntable=warm");
+    assertThat(ycsb(0, client + " --warmup 1 -P", file)).containsPattern("\nread +50 ");
+  }
+
+  @Test
+  void manyThreadsShareALowRate() {
+    assertThat(ycsb(
+            0, "--workload c --records 20 --operations 100 -threads 256 -target 100 -p table=slow"))
+        .containsPattern("\nread +100 .*\n(\\d\\d?|10[01]) operations per second");
+  }
+
+  @Test
+  void aRunInOneOfSeveralRegionsPrintsAWarning() {
+    String run = "--async --workload c --records 50 --operations 5 ";
+    assertThat(ycsb(0, run + "-p table=apart")).containsOnlyOnce("all records are in one of");
+    cluster.client().namespaces().create("single").join();
+    assertThat(ycsb(0, run + "--namespace single")).doesNotContain("all records are in one of");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-s", "--async"})
+  void theCauseOfFailuresIsPrintedOnce(String client) {
+    ycsb(0, "load --async --records 20 -p table=wrong");
+    assertThat(
+            ycsb(
+                ExitCode.NO,
+                client
+                    + " run --workload c --records 20 --operations 40 -p table=wrong -p dataintegrity=true"))
+        .contains("failed: 40")
+        .containsOnlyOnce("wrong value");
+  }
+
+  @Test
   void aRunWithoutItsLoadFails() {
     String run = "run --async --operations 5 -p table=none --workload c";
     assertThat(ycsb(ExitCode.NO, run)).contains("read failed: 5").containsOnlyOnce(Records.MISSING);
-    assertThat(ycsb(ExitCode.NO, run.replace("--async", QUICK_JVM)))
+    assertThat(ycsb(ExitCode.NO, run.replace("--async ", "")))
         .contains("read failed: 5", "\n0 operations per second")
         .containsOnlyOnce(Records.MISSING);
     assertThat(ycsb(ExitCode.NO, run + " -p readproportion=0 -p scanproportion=1"))
