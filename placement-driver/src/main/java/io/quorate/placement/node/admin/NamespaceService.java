@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,8 +48,11 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   /** With the delay of the response, below the shortest timeout of an attempt. */
   private static final long CREATION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
+  /** Not the common pool, which the program around an embedded cluster may keep busy. */
+  private static final Executor OWN_THREAD = Thread::startVirtualThread;
+
   private static final Executor POLL =
-      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool());
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, OWN_THREAD);
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -173,7 +175,7 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
       ChangeNamespaceRequest request) {
     long deadline = System.nanoTime() + CREATION_WAIT_NANOS;
     CompletableFuture<Optional<PlacementError>> created = lastCreation
-        .thenComposeAsync(previous -> change(request), ForkJoinPool.commonPool())
+        .thenComposeAsync(previous -> change(request), OWN_THREAD)
         .thenCompose(error -> error.equals(Optional.of(waiting()))
             ? awaitRegion(deadline).thenCompose(waited -> change(request))
             : CompletableFuture.completedFuture(error));
