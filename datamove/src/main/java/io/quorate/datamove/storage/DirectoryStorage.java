@@ -11,6 +11,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -21,7 +22,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A directory. It is created with its first file. */
+/**
+ * A directory. It is created with its first file. Symbolic links inside it are refused, since those
+ * of a tenant's backup could point to another tenant's.
+ */
 public final class DirectoryStorage implements AppendableStorage {
   /**
    * A new file is synced after so many bytes. One sync of a whole file would occupy the disk for
@@ -66,14 +70,26 @@ public final class DirectoryStorage implements AppendableStorage {
 
   @Override
   public FileStorage folder(String name) {
-    return new DirectoryStorage(directory.resolve(name));
+    return new DirectoryStorage(withoutLinks(name));
+  }
+
+  private Path withoutLinks(String name) {
+    Path path = directory;
+    for (Path part : directory.getFileSystem().getPath(name)) {
+      path = path.resolve(part);
+      if (Files.isSymbolicLink(path)) {
+        throw new StorageException(path
+            + " is a symbolic link, which could lead out of this copy: replace it by its content");
+      }
+    }
+    return path;
   }
 
   @Override
   public InputStream read(String name) {
-    Path file = directory.resolve(name);
+    Path file = withoutLinks(name);
     try {
-      return Files.newInputStream(file);
+      return Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS);
     } catch (NoSuchFileException e) {
       throw new StorageException.Missing(file + " does not exist", e);
     } catch (IOException e) {
