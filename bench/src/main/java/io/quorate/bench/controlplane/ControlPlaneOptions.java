@@ -35,9 +35,9 @@ public final class ControlPlaneOptions {
   @Option(
       names = "--compact-seconds",
       paramLabel = "N",
-      defaultValue = "300",
+      defaultValue = "0",
       description =
-          "Seconds between two compactions, which remove the older history of ALL keys; 0 for none (default ${DEFAULT-VALUE}).")
+          "Seconds between two compactions, which remove the older history of ALL keys. Kubernetes has 300. Default: no compaction.")
   int compactSeconds;
 
   @Option(
