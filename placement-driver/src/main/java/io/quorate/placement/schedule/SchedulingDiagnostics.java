@@ -65,7 +65,7 @@ public final class SchedulingDiagnostics {
     if (store.isMeantToServe() && store.liveness() != StoreDescriptor.State.UP) {
       lines.add(advice(scheduleConfig, store));
     }
-    if (store.saturation().isSaturated()) {
+    if (store.isUp() && store.saturation().isSaturated()) {
       lines.add(String.format(
           Locale.ROOT,
           "saturated: its work waits for the disk %.0f %% of the time, for a processor %.0f %%",
