@@ -72,7 +72,7 @@ class FullDiskIT {
         .splitKeys("m")
         .configureStores(config -> config.withSpace(SpaceConfig.defaults()
             .withReader(data -> new DiskSpace(
-                100 * GB, AVAILABLE.getOrDefault(data.getParent().getFileName(), 50 * GB)))))
+                100 * GB, AVAILABLE.getOrDefault(data.getName(data.getNameCount() - 2), 50 * GB)))))
         .start();
     client = cluster.client().blocking();
     first =
