@@ -27,7 +27,7 @@ sealed interface Nodes permits Servers, SeparateNodes {
 
   List<StoreNode> runningStores();
 
-  /** @throws java.util.NoSuchElementException if the store was never started */
+  /** Returns the addresses of a store that was started at least once. */
   StoreAddresses addresses(int store);
 
   List<String> pdAddresses();
