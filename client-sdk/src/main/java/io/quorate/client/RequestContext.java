@@ -45,6 +45,6 @@ public record RequestContext(
 
   /** Returns the options that execute an operation in this context. */
   public RequestOptions options() {
-    return RequestOptions.DEFAULT.withContext(this);
+    return RequestOptions.INLINE.withContext(this);
   }
 }

@@ -237,9 +237,14 @@ public final class CallMemory implements ReadMemory {
     return over;
   }
 
-  /** Returns the context in which the SDK serves this call. */
+  /** Returns the context in which the SDK serves the write of this call. */
   public RequestContext requestContext() {
     return new RequestContext(/* inline= */ true, this, this::isOver, flow, authorization);
+  }
+
+  /** Returns the context of a read that is counted in another way. Only writes are fenced. */
+  public RequestContext ofRead(ReadMemory counter) {
+    return new RequestContext(/* inline= */ true, counter, this::isOver, "", Authorization.NONE);
   }
 
   /** Called before the service starts the call. */
@@ -258,7 +263,7 @@ public final class CallMemory implements ReadMemory {
    */
   public RequestContext ofSmallResponse() {
     long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
-    return requestContext().withMemory(bytes -> {
+    return ofRead(bytes -> {
       if (used() + bytes > most) {
         throw responseMemory.exhausted();
       }

@@ -149,15 +149,14 @@ public final class KvService extends KVGrpc.KVImplBase {
    * much is reserved.
    */
   private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
-    return small(keys, options, memory.requestContext().withMemory(ReadMemory.UNLIMITED))
-        .thenCompose(whole -> {
-          int bytes = whole.getSerializedSize();
-          return memory.tryHold(bytes)
-              ? CompletableFuture.<Object>completedFuture(whole)
-              : memory
-                  .await(bytes + HEADER_SLACK_BYTES)
-                  .thenCompose(held -> get(keys, options, memory));
-        });
+    return small(keys, options, memory.ofRead(ReadMemory.UNLIMITED)).thenCompose(whole -> {
+      int bytes = whole.getSerializedSize();
+      return memory.tryHold(bytes)
+          ? CompletableFuture.<Object>completedFuture(whole)
+          : memory
+              .await(bytes + HEADER_SLACK_BYTES)
+              .thenCompose(held -> get(keys, options, memory));
+    });
   }
 
   private CompletableFuture<Object> large(
