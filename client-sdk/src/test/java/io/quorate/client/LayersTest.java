@@ -29,7 +29,7 @@ import java.util.Set;
 class LayersTest {
   /** The clients, and the classes of their package that use them. */
   private static final String CLIENTS =
-      "io.quorate.client.(\\w+Client|Blocking\\w+|Bulk(Delete|Import)|ClientImportTarget|CopyClients|ExpiringKeys|Namespace\\w+|Page\\w+|PutIfAbsent|RangeSplitter|Snapshot|TxnBuilder)";
+      "io.quorate.client.(\\w+Client|Blocking\\w+|Bulk(Delete|Import)|ClientImportTarget|ClientState|CopyClients|ExpiringKeys|Namespace\\w+|Page\\w+|PutIfAbsent|RangeSplitter|Snapshot|TxnBuilder)";
 
   /**
    * Types of other packages that released methods of the values use, such as
