@@ -8,7 +8,7 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
-{{/* not empty if the pods of the stores run servers. An installation keeps its form, as its workload or its volumes show it */}}
+{{/* not empty if the pods of the stores run servers. An upgrade keeps the form that the workload or the volumes show */}}
 {{- define "quorate.servers" -}}
 {{- $name := include "quorate.name" . -}}
 {{- $given := kindIs "bool" .Values.servers -}}
@@ -20,8 +20,10 @@ app.kubernetes.io/component: {{ .component }}
 {{- if $runs }}true{{ end -}}
 {{- else if $given -}}
 {{- if .Values.servers }}true{{ end -}}
+{{- else if not .Release.IsUpgrade -}}
+true
 {{- else if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-pd-0" $name)) -}}
-{{- if and .Release.IsUpgrade (not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-store-0" $name))) }}{{ fail "the form of this installation cannot be read from Kubernetes: set servers to true or false" }}{{ end -}}
+{{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-store-0" $name)) }}{{ fail "the form of this installation cannot be read from Kubernetes: set servers to true or false" }}{{ end -}}
 true
 {{- end -}}
 {{- end }}
