@@ -87,7 +87,7 @@ public final class ServerPorts {
    * Starts the store. Its own client finds PD within the process, and reaches other servers at
    * their peer ports.
    *
-   * @param clientTls of the connections to the client ports of separate stores and older servers
+   * @param clientTls of the connections to the client ports of separate stores
    * @param failure completes with the reason if the store must stop waiting for PD
    * @param health returns the health of the server's PD member
    */

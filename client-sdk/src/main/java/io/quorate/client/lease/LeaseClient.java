@@ -167,19 +167,16 @@ public final class LeaseClient {
     if (deadline - System.nanoTime() <= 0) {
       return CompletableFuture.failedFuture(unknown);
     }
-    // Stores before release 0.8 ignore the grant in the request.
-    return exists(grant, remaining(deadline))
-        .thenCompose(exists -> exists ? sendRevoke(grant, deadline) : CompletableFuture.allOf())
-        .exceptionallyCompose(failure -> {
-          if (code(failure) == RefusalCode.LEASE_NOT_FOUND) {
-            return CompletableFuture.allOf();
-          }
-          return Futures.cause(failure) instanceof OutcomeUnknownException
-              ? revokeAgain(grant, deadline, failure)
-              : CompletableFuture.failedFuture(
-                  new OutcomeUnknownException("the outcome of the revocation is unknown: "
-                      + Futures.cause(failure).getMessage()));
-        });
+    return sendRevoke(grant, deadline).exceptionallyCompose(failure -> {
+      if (code(failure) == RefusalCode.LEASE_NOT_FOUND) {
+        return CompletableFuture.allOf();
+      }
+      return Futures.cause(failure) instanceof OutcomeUnknownException
+          ? revokeAgain(grant, deadline, failure)
+          : CompletableFuture.failedFuture(
+              new OutcomeUnknownException("the outcome of the revocation is unknown: "
+                  + Futures.cause(failure).getMessage()));
+    });
   }
 
   private CompletableFuture<Void> sendRevoke(Grant grant, long deadline) {
@@ -210,7 +207,6 @@ public final class LeaseClient {
 
   private CompletableFuture<Optional<Grant>> currentGrant(long id, Duration timeout) {
     return lookUp(id, timeout)
-        // An older store may report a remaining time without a grant, just after its end.
         .thenApply(found -> found.getTtl() < 0 || found.getGrantRevision() == 0
             ? Optional.empty()
             : Optional.of(new Grant(id, found.getGrantRevision())));

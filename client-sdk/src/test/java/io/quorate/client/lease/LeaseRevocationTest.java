@@ -89,7 +89,7 @@ class LeaseRevocationTest {
 
   @Test
   void everyAttemptNamesTheGrant() {
-    revoke(grantedAt(5), unknown, grantedAt(5), unknown, grantedAt(5), REVOKED);
+    revoke(grantedAt(5), unknown, unknown, REVOKED);
     assertThat(revokedGrants).containsExactly(5L, 5L, 5L);
   }
 
@@ -99,16 +99,9 @@ class LeaseRevocationTest {
     assertThat(revokedGrants).isEmpty();
   }
 
-  /** An older store would ignore the grant in the repetition. */
-  @Test
-  void nothingIsRepeatedOnceTheIdHasAnotherGrant() {
-    revoke(grantedAt(5), unknown, grantedAt(9));
-    assertThat(revokedGrants).containsExactly(5L);
-  }
-
   @Test
   void aRepetitionThatFindsNoLeaseHasSucceeded() {
-    revoke(grantedAt(5), unknown, grantedAt(5), RefusedException.leaseNotFound());
+    revoke(grantedAt(5), unknown, RefusedException.leaseNotFound());
     assertThat(script).isEmpty();
   }
 
@@ -117,7 +110,7 @@ class LeaseRevocationTest {
     for (Object failure : List.of(denied, new UnavailableException("no leader"))) {
       assertThatThrownBy(() -> revoke(grantedAt(5), unknown, failure))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
-      assertThatThrownBy(() -> revoke(grantedAt(5), unknown, grantedAt(5), failure))
+      assertThatThrownBy(() -> revoke(grantedAt(5), unknown, unknown, failure))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
     }
   }

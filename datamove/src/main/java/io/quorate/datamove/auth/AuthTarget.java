@@ -145,7 +145,7 @@ public final class AuthTarget {
     AuthPlan.calls(source, auth.export().join()).forEach(call -> change(call.toBuilder()));
     if (!AuthPlan.calls(source, auth.export().join()).isEmpty()) {
       throw new BackupException(
-          "users and roles changed while they were copied, or a placement driver has an older version: upgrade it and run the command again");
+          "users and roles changed while they were copied: run the command again");
     }
   }
 

@@ -53,8 +53,7 @@ public final class CopyRun implements AutoCloseable {
   }
 
   /**
-   * Closes the namespace of a client, or takes it over. A cluster of an older version stays open,
-   * with a warning.
+   * Closes the namespace of a client, or takes it over.
    *
    * @param expected its state; the call fails if it has another one
    * @param next without the run

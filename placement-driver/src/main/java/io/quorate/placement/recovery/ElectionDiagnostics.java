@@ -71,12 +71,6 @@ public record ElectionDiagnostics(
     if (!report.getElectionProblem().isEmpty()) {
       return data + report.getElectionProblem();
     }
-    if (report.getCountsAsVoter()) {
-      return data + "votes";
-    }
-    return data + "runs release 0.7 or earlier, which "
-        + (report.hasRegion()
-            ? "votes only for the members in its log"
-            : "does not vote without data");
+    return data + (report.getCountsAsVoter() ? "votes" : "does not vote");
   }
 }

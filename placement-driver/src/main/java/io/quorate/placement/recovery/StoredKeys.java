@@ -53,7 +53,7 @@ public final class StoredKeys {
     }
   }
 
-  /** Stores of release 0.7 and earlier report only the region. */
+  /** A replica that names its region never counts as empty. */
   private static Optional<KeyRange> range(ReplicaReport report) {
     if (report.hasStoredRange()) {
       return Optional.of(Wire.range(report.getStoredRange()));

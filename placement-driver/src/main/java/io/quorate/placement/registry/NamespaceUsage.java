@@ -88,15 +88,11 @@ public final class NamespaceUsage {
         .collect(Collectors.toSet());
   }
 
-  /**
-   * Returns whether a region of a namespace was found to have versions. Stores of older versions do
-   * not tell, and count as such.
-   */
+  /** Returns whether a region of a namespace was found to have versions. */
   public boolean hasVersions(NamespaceInfo info) {
     return tracker.regions(NamespaceKeys.range(info.getId()), Integer.MAX_VALUE).stream()
         .flatMap(region -> size(region).stream())
-        .anyMatch(
-            size -> size.getKeys() > 0 || size.getHistoryBytes() > 0 || !size.hasHistoryBytes());
+        .anyMatch(size -> size.getKeys() > 0 || size.getHistoryBytes() > 0);
   }
 
   private Optional<NamespaceReport.RegionSize> size(RegionInfo region) {

@@ -68,12 +68,12 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void storeOfAnOlderReleaseIsNamed() {
+  void storeThatDoesNotVoteIsNamed() {
     ElectionDiagnostics diagnostics =
         new ElectionDiagnostics(Optional.of(CHILD), Map.of(FIRST, NOTHING), Set.of(FIRST));
 
     assertThat(diagnostics.isComplete()).isTrue();
-    assertThat(diagnostics.lines().get(1)).contains("0.7", "does not vote without data");
+    assertThat(diagnostics.lines().get(1)).contains("(no log) does not vote");
   }
 
   @Test

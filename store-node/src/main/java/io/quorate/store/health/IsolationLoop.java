@@ -169,10 +169,7 @@ public final class IsolationLoop implements AutoCloseable {
     }));
   }
 
-  /**
-   * Returns the responses that arrived in time. A store of an older version refuses this request
-   * and counts as not responding.
-   */
+  /** Returns the responses that arrived in time. */
   private Map<StoreId, Duration> probePeers(Set<StoreId> stores) {
     Map<StoreId, Duration> responses = new ConcurrentHashMap<>();
     List<CompletableFuture<Void>> pending = new ArrayList<>();

@@ -88,11 +88,6 @@ public record AdmissionRule(List<ServerMember> records) {
    * @param cluster as PD's leader lists it
    */
   public static Optional<Refusal> refusal(ListStoresResponse cluster, ServerMember claim) {
-    if (claim.getEntry() == Entry.ENTRY_UNSPECIFIED) {
-      // An older version claims nothing. The feature level keeps it out once all servers are
-      // upgraded.
-      return Optional.empty();
-    }
     AdmissionRule rule = new AdmissionRule(cluster.getServersList());
     Optional<ServerMember> own = rule.recordOf(claim);
     if (own.isPresent()) {

@@ -269,9 +269,8 @@ public final class MemberJoinLoop implements AutoCloseable {
   private Optional<JoinRule.Report> report(MembersResponse response) {
     long term = response.getTerm();
     if (!response.hasState()) {
-      // An older version reports only its term.
-      long logTerm = term > PlacementGroup.SEED_TERM ? term : 0;
-      return Optional.of(new JoinRule.Report(true, term, logTerm, 0, Set.of(), Set.of()));
+      // A server whose member does not run has neither a state nor a term.
+      return Optional.of(new JoinRule.Report(true, 0, 0, 0, Set.of(), Set.of()));
     }
     return Optional.of(response.getState())
         .filter(state -> state.getGroup() == identity.identity().groupName())

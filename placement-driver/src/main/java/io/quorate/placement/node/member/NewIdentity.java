@@ -82,7 +82,7 @@ final class NewIdentity {
     return config.rejoin() && others.values().stream().noneMatch(NewIdentity::isVoter);
   }
 
-  /** Older versions report no state. */
+  /** A server whose member does not run reports no state. */
   private static boolean isVoter(MembersResponse other) {
     return !other.hasState() || hasGroup(other.getState());
   }

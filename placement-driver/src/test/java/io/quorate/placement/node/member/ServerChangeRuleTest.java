@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.health.ClusterHealth;
 import io.quorate.model.ServerMembers;
 import io.quorate.placement.node.member.ServerChangeRule.Decision;
+import io.quorate.proto.AdmissionCode;
 import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ChangeServerResponse.Refusal;
 import io.quorate.proto.ListStoresResponse;
@@ -53,6 +54,7 @@ class ServerChangeRuleTest {
   private static ServerMember self(long store, long pd, String host) {
     return at(0, host).toBuilder()
         .setName(host)
+        .setIncarnation(store)
         .setStoreId(store)
         .setPlacementId(pd)
         .build();
@@ -180,8 +182,8 @@ class ServerChangeRuleTest {
     cluster.removePlacementMembers(2);
     finishRemovals();
     assertThat(refusal(rule().remove(3, this::health))).isEqualTo(Refusal.NOT_FOUND);
-    assertThat(apply(rule().register(self(3, 0, "m3"), false)).getMember().getRole())
-        .isEqualTo(Role.REMOVED);
+    assertThat(apply(rule().register(self(3, 0, "m3"), false)).getAdmission())
+        .isEqualTo(AdmissionCode.SERVER_REMOVED);
     assertThat(apply(rule().add(at(ADDED, "m3"))).getDone()).isTrue();
     assertThat(apply(rule().remove(ADDED, this::health)).getDone())
         .as("it has not started")
