@@ -49,14 +49,14 @@ class FirstStepsIT {
           .replace(" 20000", " 200")
           .replace("cluster add", "cluster add --timeout 3m"));
     }
-    await().atMost(TIMEOUT).until(() -> read("demo/store-4.log").contains("store is retired"));
-    ProcessHost added = new ClusterHost(directory.resolve("demo")).process("store-4");
+    await().atMost(TIMEOUT).until(() -> read("demo/server-4.log").contains("store is retired"));
+    ProcessHost added = new ClusterHost(directory.resolve("demo")).process("server-4");
     assertThat(added.running()).isPresent();
     cluster.destroyForcibly().waitFor();
-    await("the added store ends with a killed dev")
+    await("the added server ends with a killed dev")
         .atMost(TIMEOUT)
         .until(() -> added.running().isEmpty());
-    assertThat(read("demo/store-4.log")).doesNotContain(" ERROR ");
+    assertThat(read("demo/server-4.log")).doesNotContain(" ERROR ");
 
     startCluster(dev, "again.log");
     assertThat(read("again.log")).contains("store 4  retired");
@@ -66,7 +66,7 @@ class FirstStepsIT {
 
   @AfterEach
   void stopTheClusters() throws InterruptedException {
-    new ClusterHost(directory.resolve("demo")).process("store-4").stop(Duration.ZERO);
+    new ClusterHost(directory.resolve("demo")).process("server-4").stop(Duration.ZERO);
     for (Process cluster : clusters) {
       cluster.destroyForcibly().waitFor();
     }

@@ -63,7 +63,7 @@ class GrowthIT {
         until grep -q 'ready\\$' dev.log; do kill -0 \\$dev; sleep 0.2; done
         """, port);
     String end = """
-        added=$(cat demo/store-*.pid)
+        added=$(cat demo/server-*.pid)
         kill $dev
         wait $dev || true
         for pid in $added; do
@@ -80,7 +80,10 @@ class GrowthIT {
             + end,
         directory);
     String output = Files.readString(directory.resolve("output"));
-    assertThat(output).contains("\nbalanced\n", "\nstore 6 is RETIRED\n");
+    assertThat(output)
+        .contains(
+            "\nbalanced\n",
+            "\nstore 6 is RETIRED (server server-6)\nserver-6 may be switched off\n");
     for (int store = 1; store <= 6; store++) {
       assertThat(output).containsPattern(row(store) + " +\\S+ +[5-7] ");
     }
