@@ -55,10 +55,10 @@ public final class OwnerLock implements AutoCloseable {
       channel.lock(0, Long.MAX_VALUE, /* shared= */ true);
     } catch (IOException e) {
       LoggerFactory.getLogger(OwnerLock.class)
-          .warn("this store cannot notice the end of 'quorate dev': cause={}", e.toString());
+          .warn("this process cannot notice the end of 'quorate dev': cause={}", e.toString());
       return;
     }
-    LoggerFactory.getLogger(OwnerLock.class).info("store stops because 'quorate dev' has ended");
+    LoggerFactory.getLogger(OwnerLock.class).info("process stops because 'quorate dev' has ended");
     System.exit(ExitCode.OK);
   }
 

@@ -82,6 +82,7 @@ public final class ServerRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    OwnerLock.exitWithOwner();
     server.tls().apply();
     ServerConfig config = config();
     config.peers().get(0).tls().flatMap(ListenerTls::refusalOfOwnCertificate).ifPresent(reason -> {
