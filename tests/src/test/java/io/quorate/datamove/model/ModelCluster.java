@@ -81,6 +81,7 @@ final class ModelCluster implements AutoCloseable {
         oneOf(random, 1 << 20, Protocol.MAX_REQUEST_BYTES, 2 << 20), oneOf(random, 24, 128, 500));
     EmbeddedCluster.Builder builder = EmbeddedCluster.builder()
         .stores(STORES)
+        .pds(1)
         .dataDir(directory)
         .splitKeys(splitKeys(random))
         .storeMeters(this::newMeters)
