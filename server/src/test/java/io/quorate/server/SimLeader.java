@@ -183,8 +183,10 @@ final class SimLeader {
   /** Registers the store of a server, and then the server. */
   void admit(SimServer server) {
     ListStoresResponse before = listing();
-    Optional<Refusal> refusal = AdmissionRule.refusalOfEpoch(restoreEpoch(), claim(server))
-        .or(() -> AdmissionRule.refusal(before, claim(server)));
+    Optional<Refusal> refusal = cluster.hasOldRules()
+        ? Optional.empty()
+        : AdmissionRule.refusalOfEpoch(restoreEpoch(), claim(server))
+            .or(() -> AdmissionRule.refusal(before, claim(server)));
     if (refusal.isPresent()) {
       cluster.refuse(server, refusal.get());
     } else if (registerStore(server, before)
@@ -247,9 +249,14 @@ final class SimLeader {
 
   /** Returns nothing if the server has stopped. */
   private Optional<ServerMember> register(SimServer server, boolean started) {
-    ChangeServerResponse response = apply(rule -> started
-        ? rule.register(claim(server), /* started= */ true)
-        : rule.refresh(claim(server), restoreEpoch()));
+    ChangeServerResponse response = apply(rule -> {
+      if (cluster.hasOldRules()) {
+        return rule.recordAdmitted(claim(server), started);
+      }
+      return started
+          ? rule.register(claim(server), /* started= */ true)
+          : rule.refresh(claim(server), restoreEpoch());
+    });
     Optional<NotAdmitted> refusal = NotAdmitted.in(response);
     if (refusal.isPresent()) {
       cluster.refuse(

@@ -150,12 +150,15 @@ public record ServerChangeRule(ListStoresResponse cluster) {
    *     one
    */
   public Decision register(ServerMember self, boolean started) {
-    Optional<AdmissionRule.Refusal> refusal = AdmissionRule.refusal(cluster, self)
+    return AdmissionRule.refusal(cluster, self)
         // A running server keeps its address after an update of its URLs.
-        .filter(cause -> started || cause != AdmissionRule.Refusal.ADDRESS_TAKEN);
-    if (refusal.isPresent()) {
-      return notAdmitted(refusal.get());
-    }
+        .filter(cause -> started || cause != AdmissionRule.Refusal.ADDRESS_TAKEN)
+        .map(this::notAdmitted)
+        .orElseGet(() -> recordAdmitted(self, started));
+  }
+
+  /** The part of {@link #register} that follows the admission. */
+  public Decision recordAdmitted(ServerMember self, boolean started) {
     Optional<ServerMember> known = recorded().stream()
         .filter(server -> server.getStoreId() == self.getStoreId())
         .findFirst();
