@@ -17,6 +17,7 @@ import io.quorate.lab.namespace.NamespacesCommand;
 import io.quorate.lab.network.NetworkCommand;
 import io.quorate.lab.overload.LightClientCommand;
 import io.quorate.lab.overload.OverloadCommand;
+import io.quorate.lab.requests.RequestsCommand;
 import io.quorate.lab.servers.BackupBenchCommand;
 import io.quorate.lab.servers.BadClientsCommand;
 import io.quorate.lab.servers.ColdCommand;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
 @Command(
     subcommands = {
       DuetCommand.class,
+      RequestsCommand.class,
       LimitsCommand.class,
       GrowthCommand.class,
       ColdCommand.class,
