@@ -181,7 +181,7 @@ public final class FeatureLevelHost {
       } else {
         UpgradeRule rule = new UpgradeRule(image, all, levels(members), levels(stores), waiting);
         refusal = rule.refusal();
-        next = rule.mayRaise(now - termBeganNanos)
+        next = image.isFounded() && rule.mayRaise(now - termBeganNanos)
             ? OptionalLong.of(Protocol.FEATURE_LEVEL_MIN)
             : OptionalLong.empty();
       }
