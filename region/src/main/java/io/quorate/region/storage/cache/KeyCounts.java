@@ -233,15 +233,24 @@ public final class KeyCounts {
   /**
    * Ends a measurement.
    *
-   * @param end of the keys that were counted; they become a block unless few were read
+   * @param end of the keys that were counted; they become a block if many were read, or if they
+   *     touch one
    * @param keys live ones, as of the measurement's revision; less than 0 if they were not counted
    * @param seen keys that were read, including deleted ones
    * @return whether the number is right
    */
   boolean end(Measurement measurement, Bytes end, long keys, long seen) {
     boolean isLarge = 2 * keys >= blockKeys || seen >= blockKeys;
+    boolean isWorthABlock = isLarge || touchesBlock(measurement.range.start(), end);
     // Asked without the lock: it looks at the counts of other regions.
-    return end(measurement, end, keys, isLarge && hasCapacity.getAsBoolean());
+    return end(measurement, end, keys, isWorthABlock && hasCapacity.getAsBoolean());
+  }
+
+  /** Every count that spans a gap between blocks would read it again. */
+  private synchronized boolean touchesBlock(Bytes start, Bytes end) {
+    Map.Entry<Bytes, Block> below = blocks.lowerEntry(start);
+    return (below != null && below.getValue().end.equals(start))
+        || (!end.isEmpty() && blocks.containsKey(end));
   }
 
   private synchronized boolean end(

@@ -34,4 +34,18 @@ class KeyCountsTest {
     counts.reset(REVISION);
     assertThat(counts.heapBytes()).isZero();
   }
+
+  @Test
+  void aShortStretchIsRememberedOnlyBesideABlock() {
+    countBlock("a", "c");
+    countBlock("d", "f");
+    for (String gap : List.of("cd", "xy")) {
+      KeyRange range = KeyRange.of(Bytes.utf8(gap.substring(0, 1)), Bytes.utf8(gap.substring(1)));
+      counts.end((KeyCounts.Measurement) counts.first(range, REVISION), range.end(), 1, 1);
+    }
+
+    assertThat(counts.first(KeyRange.of(Bytes.utf8("a"), Bytes.utf8("z")), REVISION))
+        .isEqualTo(new KeyCounts.Known(Bytes.utf8("f"), 9));
+    assertThat(counts.size()).isEqualTo(3);
+  }
 }
