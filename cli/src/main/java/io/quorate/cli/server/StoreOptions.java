@@ -101,7 +101,7 @@ final class StoreOptions {
       paramLabel = "SIZE",
       converter = Quantities.Size.class,
       description =
-          "Size above which a region is split while each store leads at most one. Default: 96MiB, or --region-max-split-size while every store holds every region.")
+          "Size above which a region is split while each store leads at most one. Default: 96MiB; it then does not apply while every store holds every region.")
   private @Nullable Long splitBytes;
 
   @Option(
@@ -109,7 +109,7 @@ final class StoreOptions {
       paramLabel = "SIZE",
       converter = Quantities.Size.class,
       description =
-          "The split size and keys double with each further region per store, up to this size. Default: 1GiB, or --region-split-size if that is given.")
+          "The split size and keys double with each further region per store, up to this size. Default: --region-split-size if that is given; otherwise 1GiB, and up to 10GiB while every store holds every region.")
   private @Nullable Long maxSplitBytes;
 
   @Option(
@@ -188,6 +188,6 @@ final class StoreOptions {
         splitLoad,
         splitLoadBytes,
         Objects.requireNonNullElse(maxSplitBytes, maxBytes),
-        given);
+        given ? 0 : Objects.requireNonNullElse(maxSplitBytes, defaults.fullyReplicatedBytes()));
   }
 }

@@ -235,11 +235,12 @@ final class HotRegionRules {
       return SchedulingDecision.nothing(unready);
     }
     if (isAtLimit(region, from) && hasIdleProcessor()) {
-      return splitInHalves(region, "it has reached split-load-threshold or split-load-bytes");
+      return splitInHalves(
+          region, "it saturates a thread, or has reached split-load-threshold or split-load-bytes");
     }
     if (!plan.store(from).saturation().isSaturated()) {
       return SchedulingDecision.nothing(
-          "it has reached split-load-threshold or split-load-bytes, but no store has an idle processor");
+          "it saturates a thread, or has reached split-load-threshold or split-load-bytes, but no store has an idle processor");
     }
     if (!isMeasured(region) || share(region, from) <= SPLIT_SHARE) {
       return SchedulingDecision.nothing(() -> "store " + id(from)

@@ -1,6 +1,7 @@
 package io.quorate.raft.mailbox;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.CpuMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
   /** {@link #put} may exceed the capacity up to this factor. */
   static final int HARD_BOUND_FACTOR = 4;
+
+  /** A handler that cannot keep up has long batches. Short ones do not pay for a measurement. */
+  private static final int MEASURED_BATCH = 8;
 
   private static final long CLOSE_WAIT_SECONDS = 10;
 
@@ -44,6 +48,8 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
    * the lock.
    */
   private final AtomicInteger depth = new AtomicInteger();
+
+  private final CpuMeter cpu = new CpuMeter();
 
   private volatile @Nullable Thread handling;
   private long sequence;
@@ -158,6 +164,15 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
    * schedule them.
    */
   final boolean handle(List<E> batch) {
+    return batch.size() < MEASURED_BATCH ? handleAll(batch) : cpu.measure(() -> handleAll(batch));
+  }
+
+  /** Returns the CPU time of the handler for long batches since the last call, in nanoseconds. */
+  public long takeCpuNanos() {
+    return cpu.take();
+  }
+
+  private boolean handleAll(List<E> batch) {
     handling = Thread.currentThread();
     int size = batch.size();
     for (int i = 0; i < size; i++) {

@@ -310,6 +310,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ch
           files,
           description,
           Optional.empty(),
+          shared.install().downloads(),
           (index, term, raftState) -> install(files, index, term, description, raftState));
     }
     DirectInstall begun = shared.install().begin(self.replica(), description);
@@ -318,6 +319,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ch
         files,
         description,
         Optional.of(begun),
+        shared.install().downloads(),
         (index, term, raftState) ->
             runInstall(() -> fill(() -> begun.complete(files, index, term, raftState))));
   }

@@ -359,7 +359,9 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Returns the load of this replica since the last call. */
   public CompletableFuture<LoadSample.Window> takeLoad() {
-    return pending.run(taken -> taken.complete(load.take()));
+    // The shared write takes about as long as the evaluation of its entries.
+    return pending.run(taken ->
+        taken.complete(load.take(Math.max(mailbox.takeCpuNanos(), 2 * machine.takeCpuNanos()))));
   }
 
   /** Returns the replicas that are down or lag behind; none unless this replica is the leader. */

@@ -2,6 +2,7 @@ package io.quorate.region.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.concurrent.CpuMeter;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogEntry;
@@ -68,6 +69,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   @GuardedBy("this")
   private @Nullable String failure;
 
+  private final CpuMeter cpu = new CpuMeter();
   private final LongAdder writtenKeys = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
 
@@ -213,6 +215,15 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   @Override
   public List<EntryResult> apply(List<LogEntry> entries) {
+    return cpu.measure(() -> applyAll(entries));
+  }
+
+  /** Returns the CPU time of apply since the last call, without the writes that regions share. */
+  long takeCpuNanos() {
+    return cpu.take();
+  }
+
+  private List<EntryResult> applyAll(List<LogEntry> entries) {
     consistencyChecker.check();
     List<EntryResult> results = new ArrayList<>(entries.size());
     int from = 0;
@@ -245,7 +256,10 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       }
     }
     consistencyChecker.check();
-    return applier.prepare(entries, resultBytes());
+    long resultBytes = resultBytes();
+    return resultBytes == 0
+        ? applier.prepare(entries, 0)
+        : cpu.measure(() -> applier.prepare(entries, resultBytes));
   }
 
   /**

@@ -25,11 +25,15 @@ public final class BusyRegions {
    */
   private static final double BUSY_SHARE = 0.05;
 
+  /** Share of a processor at which a stage of a region is saturated. */
+  private static final double SATURATED_SHARE = 0.9;
+
   /**
    * What a heartbeat reports of a region.
    *
    * @param splitKey divides its requests in halves; empty if no such key is known
-   * @param atLimit whether it carries as much as {@link SplitLimits} allow one region
+   * @param atLimit whether it carries as much as {@link SplitLimits} allow one region, or saturates
+   *     a thread
    */
   public record Report(Bytes splitKey, boolean atLimit) {
     static final Report NONE = new Report(Bytes.EMPTY, /* atLimit= */ false);
@@ -73,7 +77,8 @@ public final class BusyRegions {
       RegionDescriptor region = entry.getKey();
       LoadSample.Window window = entry.getValue();
       if (window.requests() >= limits.loadRequests() * seconds
-          || window.bytes() >= limits.loadBytes() * seconds) {
+          || window.bytes() >= limits.loadBytes() * seconds
+          || window.cpuNanos() >= SATURATED_SHARE * seconds * 1e9) {
         atLimit.add(region.id());
       }
       if (atLimit.contains(region.id())

@@ -27,9 +27,10 @@ public final class LoadSample {
    *
    * @param requests number of requests
    * @param bytes total size of the requests
+   * @param cpuNanos CPU time of the region's busiest stage, which runs on one thread at a time
    * @param samples ranges of some requests, mostly single keys
    */
-  public record Window(long requests, long bytes, List<KeyRange> samples) {
+  public record Window(long requests, long bytes, long cpuNanos, List<KeyRange> samples) {
     public Window {
       samples = List.copyOf(samples);
     }
@@ -65,8 +66,8 @@ public final class LoadSample {
   }
 
   /** Returns the load since the last call, and resets it. */
-  public Window take() {
-    Window window = new Window(requests, bytes, samples);
+  public Window take(long cpuNanos) {
+    Window window = new Window(requests, bytes, cpuNanos, samples);
     requests = 0;
     bytes = 0;
     samples.clear();

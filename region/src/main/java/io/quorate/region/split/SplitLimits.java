@@ -15,12 +15,22 @@ import java.util.Map;
  * @param loadBytes bytes read and written per second, over several seconds
  * @param maxBytes size up to which {@code bytes} grows with the cluster
  *     ({@code region-max-split-size})
- * @param given whether the user has set {@code bytes} or {@code keys}
+ * @param fullyReplicatedBytes size that replaces both while every store holds every region, if the
+ *     disks allow it; 0 if the user has set {@code bytes} or {@code keys}
  */
 public record SplitLimits(
-    long bytes, long keys, long loadRequests, long loadBytes, long maxBytes, boolean given) {
+    long bytes,
+    long keys,
+    long loadRequests,
+    long loadBytes,
+    long maxBytes,
+    long fullyReplicatedBytes) {
   private static final long MIN_BYTES = 1024;
   private static final long MIN_KEYS = 2;
+  private static final int DISK_DIVISOR = 10;
+
+  /** A snapshot that replaces a replica needs twice its size, until compactions have followed. */
+  private static final int FREE_SPACE_DIVISOR = 4;
 
   /** Creates limits that do not grow. */
   public SplitLimits(long bytes, long keys, long loadRequests, long loadBytes) {
@@ -29,7 +39,7 @@ public record SplitLimits(
 
   /** Creates limits that the user has set. */
   public SplitLimits(long bytes, long keys, long loadRequests, long loadBytes, long maxBytes) {
-    this(bytes, keys, loadRequests, loadBytes, maxBytes, /* given= */ true);
+    this(bytes, keys, loadRequests, loadBytes, maxBytes, /* fullyReplicatedBytes= */ 0);
   }
 
   public SplitLimits {
@@ -49,7 +59,7 @@ public record SplitLimits(
    * groups only mean smaller batches.
    */
   public static SplitLimits defaults() {
-    return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30, /* given= */ false);
+    return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30, 10L << 30);
   }
 
   /**
@@ -68,15 +78,27 @@ public record SplitLimits(
         loadRequests,
         loadBytes,
         maxBytes,
-        given);
+        fullyReplicatedBytes);
+  }
+
+  /** Returns the size of the largest region that a disk can safely receive again. */
+  public static long largestFor(long diskBytes, long freeBytes) {
+    return Math.min(diskBytes / DISK_DIVISOR, freeBytes / FREE_SPACE_DIVISOR);
   }
 
   /**
    * Returns the limits while every store holds every region. Further regions then spread no data,
-   * so the default limits grow to their maximum at once. Limits that the user has set stay.
+   * and only make transactions cross groups. Limits that the user has set stay. The keys grow no
+   * further than in other clusters, since a joining store waits for a scan of them.
+   *
+   * @param safeBytes the least {@link #largestFor} of all stores; does not lower {@code maxBytes}
    */
-  public SplitLimits whileFullyReplicated() {
-    return given ? this : grownFor(Double.POSITIVE_INFINITY);
+  public SplitLimits whileFullyReplicated(long safeBytes) {
+    if (fullyReplicatedBytes == 0) {
+      return this;
+    }
+    long size = Math.max(maxBytes, Math.min(fullyReplicatedBytes, safeBytes));
+    return new SplitLimits(size, grownFor(Double.POSITIVE_INFINITY).keys, loadRequests, loadBytes);
   }
 
   /** Returns whether a region is too large, and may be divisible. */

@@ -27,6 +27,8 @@ public final class IncomingSnapshot implements ChunkedSnapshots.Receiver {
   private final Optional<DirectInstall> direct;
   private final Installation installation;
   private final SnapshotFileWriter files;
+  private final DownloadSpace space;
+  private long countedBytes;
   private Optional<SnapshotChunk> cursor = Optional.empty();
 
   /** @param direct empty if the download must not change the database */
@@ -34,10 +36,12 @@ public final class IncomingSnapshot implements ChunkedSnapshots.Receiver {
       Path directory,
       byte[] description,
       Optional<DirectInstall> direct,
+      DownloadSpace space,
       Installation installation) {
     SnapshotDescription described = SnapshotDescription.decode(description);
     this.slices = SnapshotScan.slices(described.descriptor(), described.withHeads());
     this.direct = direct;
+    this.space = space;
     this.installation = installation;
     this.files = new SnapshotFileWriter(directory);
   }
@@ -49,6 +53,10 @@ public final class IncomingSnapshot implements ChunkedSnapshots.Receiver {
 
   @Override
   public void accept(byte[] encoded) {
+    if (direct.isEmpty()) {
+      countedBytes += encoded.length;
+      space.add(encoded.length, countedBytes);
+    }
     SnapshotChunk chunk = SnapshotChunk.decode(encoded);
     String family = chunk.family();
     FamilySlice slice = slices.stream()
@@ -86,6 +94,8 @@ public final class IncomingSnapshot implements ChunkedSnapshots.Receiver {
 
   @Override
   public void close() {
+    space.release(countedBytes);
+    countedBytes = 0;
     files.close();
   }
 

@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
+import io.quorate.raft.storage.DiskSpace;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.storage.column.RegionColumnRanges;
@@ -12,6 +13,7 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.storage.format.SnapshotDescription;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,7 @@ public final class SnapshotInstaller {
   private final SharedStore store;
   private final RaftDatabase database;
   private final Consumer<Step> after;
+  private final DownloadSpace downloads;
 
   public SnapshotInstaller(SharedStore store, RaftDatabase database) {
     this(store, database, step -> {});
@@ -59,6 +62,17 @@ public final class SnapshotInstaller {
     this.store = store;
     this.database = database;
     this.after = after;
+    this.downloads = new DownloadSpace(() -> {
+      try {
+        return DiskSpace.of(database.directory());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
+  }
+
+  public DownloadSpace downloads() {
+    return downloads;
   }
 
   /**

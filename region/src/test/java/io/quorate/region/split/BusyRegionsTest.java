@@ -25,6 +25,7 @@ class BusyRegionsTest {
   private final LoadSample sample = new LoadSample(1);
   private RegionDescriptor region = region(KeyRange.ALL);
   private int sent;
+  private long cpuNanos;
 
   private static RegionDescriptor region(KeyRange range) {
     return new RegionDescriptor(
@@ -44,7 +45,8 @@ class BusyRegionsTest {
           sample.keep(place, range);
         }
       }
-      busy.add(Set.of(region.id()), requests == 0 ? Map.of() : Map.of(region, sample.take()), 1);
+      busy.add(
+          Set.of(region.id()), requests == 0 ? Map.of() : Map.of(region, sample.take(cpuNanos)), 1);
     }
     return busy.report(region);
   }
@@ -59,7 +61,7 @@ class BusyRegionsTest {
     assertThat(run(5, 20).splitKey()).isEqualTo(Bytes.EMPTY);
     assertThat(run(1, 20).splitKey()).isEqualTo(border);
     assertThat(run(30, 0).splitKey()).as("while the disk stalls").isEqualTo(border);
-    busy.add(Set.of(region.id()), Map.of(region, sample.take()), 1);
+    busy.add(Set.of(region.id()), Map.of(region, sample.take(0)), 1);
     assertThat(busy.report(region).splitKey()).as("only earlier requests end").isEqualTo(border);
     assertThat(run(30, 20, 1, request -> request).splitKey())
         .as("ascending")
@@ -99,5 +101,13 @@ class BusyRegionsTest {
     assertThat(run(20, LIMIT).atLimit()).isTrue();
     busy.add(Set.of(), Map.of(), 1);
     assertThat(busy.report(region)).isEqualTo(BusyRegions.Report.NONE);
+  }
+
+  @Test
+  void aRegionThatSaturatesAThreadIsAtItsLimitWithFewRequests() {
+    cpuNanos = 800_000_000;
+    assertThat(run(BusyRegions.CHECKS_AT_LIMIT, 10).atLimit()).isFalse();
+    cpuNanos = 950_000_000;
+    assertThat(run(BusyRegions.CHECKS_AT_LIMIT, 10).atLimit()).isTrue();
   }
 }

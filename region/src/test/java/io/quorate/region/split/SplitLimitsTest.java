@@ -44,14 +44,21 @@ class SplitLimitsTest {
 
   @Test
   void onlyTheDefaultLimitsRiseWhileEveryStoreHoldsEveryRegion() {
-    SplitLimits raised = SplitLimits.defaults().whileFullyReplicated();
-    assertThat(raised.bytes()).isEqualTo(1L << 30);
+    SplitLimits raised = SplitLimits.defaults().whileFullyReplicated(Long.MAX_VALUE);
+    assertThat(raised.bytes()).isEqualTo(10L << 30);
     assertThat(raised.keys()).isEqualTo(10_240_000);
     assertThat(raised.grownFor(5)).isEqualTo(raised);
 
     SplitLimits given = new SplitLimits(32 << 20, 960_000, 20_000, 30 << 20, 1L << 30);
-    assertThat(given.whileFullyReplicated()).isEqualTo(given);
+    assertThat(given.whileFullyReplicated(Long.MAX_VALUE)).isEqualTo(given);
     SplitLimits likeDefaults = new SplitLimits(96 << 20, 960_000, 20_000, 30 << 20, 1L << 30);
-    assertThat(likeDefaults.whileFullyReplicated()).isEqualTo(likeDefaults);
+    assertThat(likeDefaults.whileFullyReplicated(Long.MAX_VALUE)).isEqualTo(likeDefaults);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 900, 10", "50, 45, 5", "50, 12, 3", "50, 1, 1", "4, 4, 1"})
+  void aFullyReplicatedRegionStaysSmallEnoughToBeSentAgain(long disk, long free, long gib) {
+    long safe = SplitLimits.largestFor(disk << 30, free << 30);
+    assertThat(SplitLimits.defaults().whileFullyReplicated(safe).bytes()).isEqualTo(gib << 30);
   }
 }

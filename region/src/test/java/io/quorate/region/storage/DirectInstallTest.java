@@ -9,6 +9,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.raft.host.snapshot.ChunkedSnapshots;
+import io.quorate.raft.storage.DiskSpace;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
@@ -276,6 +277,7 @@ class DirectInstallTest {
             files,
             pinned.description(),
             Optional.of(direct),
+            new DownloadSpace(() -> new DiskSpace(0, 0)),
             (index, term, raftState) -> direct.complete(files, index, term, raftState)));
   }
 

@@ -3,6 +3,7 @@ package io.quorate.store.background;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
+import io.quorate.region.split.SplitLimits;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
@@ -20,6 +21,18 @@ final class ClusterSize {
         .filter(state -> state != StoreState.DRAINING && state != StoreState.RETIRED)
         .count();
     return stores <= cluster.getReplication().getMaxReplicas();
+  }
+
+  /** Returns the size of the largest region that every store can safely receive again. */
+  static long safeRegionBytes(ListStoresResponse cluster) {
+    return cluster.getStoresList().stream()
+        .filter(store -> store.getStore().getState() != StoreState.RETIRED)
+        .map(StoreStatus::getStats)
+        .filter(stats -> stats.getCapacityBytes() > 0)
+        .mapToLong(
+            stats -> SplitLimits.largestFor(stats.getCapacityBytes(), stats.getAvailableBytes()))
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Returns the mean number of replicas on the live stores that have any. */

@@ -130,7 +130,9 @@ public final class SplitLoop implements AutoCloseable {
         await(placement.stores(), "statistics of the stores")
             .ifPresent(cluster -> splitDue(
                 large,
-                ClusterSize.isFullyReplicated(cluster) ? limits.whileFullyReplicated() : limits,
+                ClusterSize.isFullyReplicated(cluster)
+                    ? limits.whileFullyReplicated(ClusterSize.safeRegionBytes(cluster))
+                    : limits,
                 regionsPerStore(cluster, led)));
       }
     }
@@ -267,7 +269,9 @@ public final class SplitLoop implements AutoCloseable {
     long namespaces = engine.regions().stream()
         .filter(region -> NamespaceKeys.isBoundary(region.descriptor().range().start()))
         .count();
-    double held = ClusterSize.replicasPerStore(cluster).orElse(engine.regions().size());
+    // PD's numbers do not include the latest splits yet.
+    double held = Math.max(
+        ClusterSize.replicasPerStore(cluster).orElse(0), engine.regions().size());
     return Math.max(0, held - (double) namespaces) / replicas;
   }
 

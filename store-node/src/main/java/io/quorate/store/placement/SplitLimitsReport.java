@@ -6,7 +6,8 @@ import io.quorate.region.split.SplitLimits;
 import java.util.function.Consumer;
 
 /**
- * Reports the limits at which this store splits, so that PD merges only below them.
+ * Reports the limits at which this store splits, so that PD merges only below them. The statistics
+ * must already contain the disk space.
  *
  * @hidden
  */
@@ -14,7 +15,8 @@ import java.util.function.Consumer;
 public record SplitLimitsReport(SplitLimits limits) implements Consumer<StoreStats.Builder> {
   @Override
   public void accept(StoreStats.Builder stats) {
-    SplitLimits fullyReplicated = limits.whileFullyReplicated();
+    SplitLimits fullyReplicated = limits.whileFullyReplicated(
+        SplitLimits.largestFor(stats.getCapacityBytes(), stats.getAvailableBytes()));
     stats
         .setSplitBytes(limits.bytes())
         .setSplitKeys(limits.keys())
