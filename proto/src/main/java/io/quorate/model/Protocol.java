@@ -30,11 +30,23 @@ public final class Protocol {
   /** Feature level from which PD's log holds the settings of the cluster. */
   public static final int CLUSTER_SETTINGS = 16;
 
+  /** Feature level from which updates may share a lock, and prewrites validate larger ranges. */
+  public static final int SHARED_UPDATES = 16;
+
   /**
    * A reservation ends this long after it was granted, whatever its owner does. So no client delays
    * the writes of others for longer.
    */
   public static final int MAX_RESERVATION_MILLIS = 2000;
+
+  /**
+   * Maximum number of keys that one log entry deletes, and of a range that a transaction must read
+   * completely. Part of the rules by which a log is applied.
+   */
+  public static final int MAX_KEYS_OF_RANGE = 1_000_000;
+
+  /** Maximum number of transactions whose locks one read passes. */
+  public static final int MAX_PASSED_TRANSACTIONS = 256;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;

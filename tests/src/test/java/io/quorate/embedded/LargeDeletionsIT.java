@@ -114,21 +114,29 @@ class LargeDeletionsIT {
       int from = random.nextInt(KEYS - 4);
       KeyRange few = KeyRange.of(key(from), key(from + 1 + random.nextInt(3)));
       operations.add(
-          switch (random.nextInt(6)) {
+          switch (random.nextInt(7)) {
             case 0 -> TxnOp.delete(key(from));
             case 1 -> TxnOp.delete(few, DeleteOptions.DEFAULT.withPrevious());
             case 2 -> TxnOp.delete(KeyRange.of(key(from), key(KEYS - 1)), DeleteOptions.DEFAULT);
             case 3 -> TxnOp.range(few, RangeOptions.DEFAULT);
             case 4 -> TxnOp.put(utf8("z" + i), Bytes.EMPTY);
+            case 5 -> TxnOp.range(KeyRange.ALL, RangeOptions.DEFAULT.withLimit(3));
             default -> TxnOp.add(utf8("a" + i), 1);
           });
     }
     int from = random.nextInt(20);
-    TxnOp large = TxnOp.delete(KeyRange.of(key(from), key(from + 60)), DeleteOptions.DEFAULT);
+    TxnOp large = TxnOp.delete(
+        KeyRange.of(key(from), key(from + 60)),
+        random.nextBoolean() ? DeleteOptions.DEFAULT : DeleteOptions.DEFAULT.withPrevious());
     operations.add(
         random.nextInt(operations.size() + 1),
         random.nextBoolean() ? large : TxnOp.txn(new Txn(List.of(), List.of(large), List.of())));
-    return new Txn(List.of(Compare.exists(key(random.nextInt(KEYS)))), operations, List.of());
+    KeyRange compared = KeyRange.of(key(random.nextInt(KEYS - 1)), key(KEYS));
+    return new Txn(
+        List.of(new Compare(
+            compared, Compare.Target.VERSION, Compare.Relation.GREATER, 0, Bytes.EMPTY)),
+        operations,
+        List.of());
   }
 
   private static Outcome run(KvClient client, Txn txn) {

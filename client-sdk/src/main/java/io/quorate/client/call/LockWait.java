@@ -2,6 +2,7 @@ package io.quorate.client.call;
 
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
+import io.quorate.model.Protocol;
 import io.quorate.proto.Refusal;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,8 +51,13 @@ final class LockWait {
     return kind == Kind.GET && !passed.isEmpty();
   }
 
-  /** Returns the transactions whose locks the request may ignore. */
+  /**
+   * Returns the transactions whose locks the request may ignore; the latest if there are too many.
+   */
   List<ByteString> passed() {
-    return passed.stream().map(Bytes::toByteString).toList();
+    return passed.stream()
+        .skip(Math.max(0, passed.size() - Protocol.MAX_PASSED_TRANSACTIONS))
+        .map(Bytes::toByteString)
+        .toList();
   }
 }

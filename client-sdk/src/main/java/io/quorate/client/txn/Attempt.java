@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * @param number starts at 1
  * @param since start revision of the first run; 0 before it is known
  * @param id transaction id of this run
- * @param contended keys for which this run waits in the queue before it starts, and whether it will
- *     write them
+ * @param contended keys for which this run waits in the queue before it starts, and the locks that
+ *     it will need
  * @param reserved what this run reserves before it starts, instead of waiting for contended keys
  * @param ticket admission of the first run
  * @param authorization must permit the commit
@@ -26,7 +26,7 @@ record Attempt(
     int number,
     long since,
     Bytes id,
-    SortedMap<Bytes, Boolean> contended,
+    SortedMap<Bytes, LockMode> contended,
     Reserved reserved,
     TransactionAdmission.Ticket ticket,
     Authorization authorization) {
@@ -68,10 +68,10 @@ record Attempt(
       return new Attempt(
           number + 1, since, nextId, new TreeMap<>(), reserved.with(met), ticket, authorization);
     }
-    SortedMap<Bytes, Boolean> keys = new TreeMap<>(contended);
+    SortedMap<Bytes, LockMode> keys = new TreeMap<>(contended);
     for (KeyRange range : lost) {
       if (range.isSingle() && (keys.size() < CONTENDED_MAX || keys.containsKey(range.start()))) {
-        keys.put(range.start(), met.mayWrite(range.start()));
+        keys.put(range.start(), met.lockMode(range.start()));
       }
     }
     return new Attempt(number + 1, since, nextId, keys, reserved, ticket, authorization);

@@ -102,6 +102,9 @@ final class Committer {
       long deadlineNanos) {
     List<KeyRange> reads = unwritten(readSet, writes);
     retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
+    writes.stream()
+        .filter(write -> write.blind() && attempt.contended().containsKey(write.key()))
+        .forEach(write -> hotKeys.onConflict(write.key()));
     KeyWrite primary = primary(writes);
     return requireCommitFits(primary, deadlineNanos)
         .thenCompose(fits -> new RegionPartitioner(
@@ -111,13 +114,12 @@ final class Committer {
             ? condition.thenCompose(met ->
                 atOnce(attempt, head(attempt, start, primary, parts), parts.get(0), deadlineNanos))
             : lastAgent(attempt, writes, parts)
-                .map(last -> condition.thenCompose(
-                    met -> withLastAgent(attempt, start, last, parts, writes, deadlineNanos)))
+                .map(last -> condition.thenCompose(met -> withLastAgent(
+                    attempt, start, last, sharing(attempt, parts, last), deadlineNanos)))
                 .orElseGet(() -> inTwoPhases(
                     attempt,
                     head(attempt, start, primary, parts),
-                    parts,
-                    writes,
+                    sharing(attempt, parts, Part.of(List.of(primary), List.of())),
                     condition,
                     deadlineNanos)));
   }
@@ -147,10 +149,6 @@ final class Committer {
         .filter(write -> write.blind() && !write.isDeletion() && !write.isAppend())
         .filter(write -> isHot(attempt, write.key()))
         .toList();
-    hot.stream()
-        .map(KeyWrite::key)
-        .filter(key -> attempt.contended().containsKey(key))
-        .forEach(hotKeys::onConflict);
     Predicate<KeyWrite> joins = hot::contains;
     return writes.stream()
         .filter(KeyWrite::isAppend)
@@ -165,14 +163,24 @@ final class Committer {
         .map(unlocked -> Part.of(unlocked, List.of()));
   }
 
+  /** Lets the hot updates outside the deciding part share their locks with those of others. */
+  private List<Part> sharing(Attempt attempt, List<Part> parts, Part deciding) {
+    Predicate<KeyWrite> shares = write ->
+        write.isBlindUpdate() && !deciding.writes(write.key()) && isHot(attempt, write.key());
+    return parts.stream()
+        .map(part -> part.writes().stream().noneMatch(shares)
+            ? part
+            : Part.of(
+                part.writes().stream()
+                    .map(write -> write.withSharing(shares.test(write)))
+                    .toList(),
+                part.reads()))
+        .toList();
+  }
+
   /** Locks all other keys, and then commits by the writes of the hot keys. */
   private CompletableFuture<Done> withLastAgent(
-      Attempt attempt,
-      long start,
-      Part last,
-      List<Part> whole,
-      List<KeyWrite> writes,
-      long deadlineNanos) {
+      Attempt attempt, long start, Part last, List<Part> whole, long deadlineNanos) {
     List<Part> parts = whole.stream()
         .map(part -> part.keeping(write -> !last.writes(write.key())))
         .filter(part -> !part.writes().isEmpty() || !part.reads().isEmpty())
@@ -190,14 +198,13 @@ final class Committer {
             // Without its id: the primary shows no status while this commit may still arrive.
             ? CompletableFuture.failedFuture(new OutcomeUnknownException(
                 "the outcome of the transaction is unknown: " + unknown.why()))
-            : result(head.id(), verdict, writes));
+            : result(head.id(), verdict, whole));
   }
 
   private CompletableFuture<Done> inTwoPhases(
       Attempt attempt,
       Head head,
       List<Part> parts,
-      List<KeyWrite> writes,
       CompletableFuture<Void> condition,
       long deadlineNanos) {
     CommitSession session = new CommitSession(
@@ -208,11 +215,14 @@ final class Committer {
       if (condition.isCompletedExceptionally()) {
         condition.join();
       }
-      return result(head.id(), verdict, writes);
+      return result(head.id(), verdict, parts);
     });
   }
 
-  private CompletableFuture<Done> result(TransactionId id, Verdict verdict, List<KeyWrite> writes) {
+  private CompletableFuture<Done> result(TransactionId id, Verdict verdict, List<Part> parts) {
+    List<KeyWrite> writes = verdict instanceof Conflict
+        ? parts.stream().flatMap(part -> part.writes().stream()).toList()
+        : List.of();
     return Verdicts.revision(requests, id, verdict, writes)
         .thenApply(revision -> new Done(id, revision));
   }
@@ -234,13 +244,14 @@ final class Committer {
 
   /**
    * Returns the write of the primary key. An append must be it. A blind write costs its region a
-   * dedupe record.
+   * dedupe record, and an update could not share its lock.
    */
   private static KeyWrite primary(List<KeyWrite> writes) {
     return writes.stream()
         .filter(KeyWrite::isAppend)
         .findFirst()
         .or(() -> writes.stream().filter(write -> !write.blind()).findFirst())
+        .or(() -> writes.stream().filter(write -> !write.isBlindUpdate()).findFirst())
         .orElse(writes.get(0));
   }
 
@@ -267,7 +278,7 @@ final class Committer {
             case CommitEvent.Refused refused -> new Refusal(refused.code(), refused.message());
             default -> throw new IllegalStateException("a one-phase transaction returned " + event);
           };
-          return result(head.id(), verdict, part.writes());
+          return result(head.id(), verdict, List.of(part));
         });
   }
 

@@ -68,9 +68,15 @@ final class ConflictException extends RuntimeException {
         : write.keys();
   }
 
-  /** Returns whether the transaction writes the key, or true if that is not known. */
-  boolean mayWrite(Bytes key) {
-    return writes == null || writes.stream().anyMatch(write -> write.key().equals(key));
+  /** Returns the lock that the transaction needs on the key; a write lock if that is not known. */
+  LockMode lockMode(Bytes key) {
+    return writes == null
+        ? LockMode.WRITE
+        : writes.stream()
+            .filter(write -> write.key().equals(key))
+            .findFirst()
+            .map(write -> write.shared() ? LockMode.SHARED_UPDATE : LockMode.WRITE)
+            .orElse(LockMode.READ);
   }
 
   /**

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepDeadline whether the time to live continues; the transaction has read the key then
  * @param keepLease whether {@code lease} is the one that the transaction has read at the key, and
  *     not one that it has named
+ * @param shared whether a blind update asks for a lock that it shares with other updates
  * @hidden
  */
 @Internal
@@ -36,7 +37,8 @@ public record KeyWrite(
     boolean blind,
     @Nullable TxnOp evaluated,
     boolean keepDeadline,
-    boolean keepLease) {
+    boolean keepLease,
+    boolean shared) {
   /** Creates a write that starts the time to live again. */
   public KeyWrite(
       Bytes key,
@@ -46,7 +48,7 @@ public record KeyWrite(
       long ttlMillis,
       boolean blind,
       @Nullable TxnOp evaluated) {
-    this(key, value, lease, sub, ttlMillis, blind, evaluated, false, false);
+    this(key, value, lease, sub, ttlMillis, blind, evaluated, false, false, false);
   }
 
   /** Creates a put without a time to live, or a deletion, of a key that must not have changed. */
@@ -64,7 +66,8 @@ public record KeyWrite(
         false,
         null,
         keepDeadline && kv.ttlMillis() > 0,
-        keepLease && kv.lease() != 0);
+        keepLease && kv.lease() != 0,
+        false);
   }
   /** Returns a write whose value or deadline depends on the key's version. */
   static KeyWrite evaluating(Bytes key, TxnOp write, int sub) {
@@ -98,12 +101,21 @@ public record KeyWrite(
 
   KeyWrite at(int position) {
     return new KeyWrite(
-        key, value, lease, position, ttlMillis, blind, evaluated, keepDeadline, keepLease);
+        key, value, lease, position, ttlMillis, blind, evaluated, keepDeadline, keepLease, shared);
   }
 
   KeyWrite asBlind() {
     return new KeyWrite(
-        key, value, lease, sub, ttlMillis, true, evaluated, keepDeadline, keepLease);
+        key, value, lease, sub, ttlMillis, true, evaluated, keepDeadline, keepLease, shared);
+  }
+
+  KeyWrite withSharing(boolean shares) {
+    return new KeyWrite(
+        key, value, lease, sub, ttlMillis, blind, evaluated, keepDeadline, keepLease, shares);
+  }
+
+  boolean isBlindUpdate() {
+    return blind && evaluated instanceof TxnOp.Update;
   }
 
   boolean isAppend() {

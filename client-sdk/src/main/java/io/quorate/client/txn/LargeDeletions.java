@@ -21,7 +21,7 @@ record LargeDeletions(NavigableMap<Integer, List<KeyRange>> byPlace) {
   /** No key is empty. */
   private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY.next(), Bytes.EMPTY);
 
-  /** Selects the deletions of ranges that return no values, and contain no other write. */
+  /** Selects the deletions of ranges that contain no other write. */
   static LargeDeletions of(TxnPath path) {
     List<TxnOp> operations = new ArrayList<>();
     path.forEach(operations::add);
@@ -40,7 +40,7 @@ record LargeDeletions(NavigableMap<Integer, List<KeyRange>> byPlace) {
       if (operations.get(place) instanceof TxnOp.Delete delete
           && delete.range().overlaps(ALL_KEYS)) {
         KeyRange range = delete.range().intersect(ALL_KEYS);
-        if (!range.isSingle() && !delete.options().previous() && !written.overlaps(range)) {
+        if (!range.isSingle() && !written.overlaps(range)) {
           large.put(place, without(range, deleted));
         }
         deleted.add(range);

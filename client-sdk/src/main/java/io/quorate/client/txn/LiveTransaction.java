@@ -334,7 +334,7 @@ final class LiveTransaction implements Transaction {
         readSet.add(range);
       }
     }
-    return reads.whole(range, /* values= */ false).thenApply(below -> {
+    return reads.toDelete(range, /* values= */ false).thenApply(below -> {
       synchronized (this) {
         record(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
         Set<Bytes> expiring = new TreeSet<>(updatedIn(range));

@@ -94,13 +94,13 @@ public interface LockRequests {
    * A place in a region's lock wait queue.
    *
    * @param range one key, if {@code since} is above 0
-   * @param writes whether the request conflicts with read locks, too, and needs the key exclusively
+   * @param mode decides which locks and turns are conflicts
    * @param since start revision of the transaction's first run; the oldest waiter is first in the
    *     queue. 0: the waiter takes no lock and only waits until no lock is left
    * @param self transaction whose own locks are ignored; empty: none
    * @param maxWaitMillis maximum time to wait; 0: respond immediately
    */
-  record Wait(KeyRange range, boolean writes, long since, Bytes self, long maxWaitMillis) {}
+  record Wait(KeyRange range, LockMode mode, long since, Bytes self, long maxWaitMillis) {}
 
   /**
    * Result of a wait.

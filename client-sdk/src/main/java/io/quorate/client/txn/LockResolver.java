@@ -143,13 +143,14 @@ public final class LockResolver {
     }
     KeyRange key = KeyRange.single(Bytes.of(refusal.getConflict().getKey()));
     return requests
-        .await(new Wait(key, /* writes= */ true, 0, PLAIN_WRITE, TIMEOUT_MILLIS), deadlineNanos)
+        .await(new Wait(key, LockMode.WRITE, 0, PLAIN_WRITE, TIMEOUT_MILLIS), deadlineNanos)
         .thenAccept(_ -> {})
         .exceptionallyCompose(_ -> pause(tries + 1));
   }
 
   private static Wait waitFor(ForeignLock lock, long since, Bytes self) {
-    return new Wait(lock.range(), !lock.write(), since, self, TIMEOUT_MILLIS);
+    return new Wait(
+        lock.range(), lock.write() ? LockMode.READ : LockMode.WRITE, since, self, TIMEOUT_MILLIS);
   }
 
   /**
@@ -178,13 +179,12 @@ public final class LockResolver {
   /**
    * Waits in the lock wait queue of a key, for a limited time.
    *
-   * @param writes whether the key will be written
    * @param since start revision of the transaction's first run
    * @param self id of the run that will lock the key
    */
   CompletableFuture<Void> awaitRelease(
-      Bytes key, boolean writes, long since, Bytes self, long deadlineNanos) {
-    Wait wait = new Wait(KeyRange.single(key), writes, since, self, TIMEOUT_MILLIS);
+      Bytes key, LockMode mode, long since, Bytes self, long deadlineNanos) {
+    Wait wait = new Wait(KeyRange.single(key), mode, since, self, TIMEOUT_MILLIS);
     return awaitFree(wait, List.of(), 0, deadlineNanos);
   }
 

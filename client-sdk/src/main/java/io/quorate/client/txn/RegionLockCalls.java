@@ -254,7 +254,8 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
                 .setPatienceMs((int) wait.maxWaitMillis())
                 .setSince(wait.since())
                 .setTxnId(wait.self().toByteString())
-                .setWrites(wait.writes()),
+                .setWrites(wait.mode() != LockMode.READ)
+                .setShares(wait.mode() == LockMode.SHARED_UPDATE),
             deadlineNanos)
         .thenApply(RegionLockCalls::waited);
   }

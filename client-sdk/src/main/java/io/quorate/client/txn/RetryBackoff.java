@@ -102,7 +102,7 @@ record RetryBackoff(
         .toList();
     CompletableFuture<Void> ready = awaitGone(deletions, deadlineNanos)
         .thenCompose(done -> awaitLatches(next, met, deadlineNanos));
-    for (Map.Entry<Bytes, Boolean> key : next.contended().entrySet()) {
+    for (Map.Entry<Bytes, LockMode> key : next.contended().entrySet()) {
       ready = ready.thenCompose(done -> resolver.awaitRelease(
           key.getKey(), key.getValue(), next.since(), next.id(), deadlineNanos));
     }
@@ -135,8 +135,8 @@ record RetryBackoff(
   private CompletableFuture<Void> awaitLatches(
       Attempt next, ConflictException conflict, long deadlineNanos) {
     Set<Bytes> keys = new HashSet<>(conflict.readAndWritten());
-    next.contended().forEach((key, writes) -> {
-      if (writes) {
+    next.contended().forEach((key, mode) -> {
+      if (mode == LockMode.WRITE) {
         keys.add(key);
       }
     });

@@ -9,6 +9,7 @@ import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
  * Reads the state at the start revision of a transaction. Created for one attempt. Thread-safe.
  *
  * @param start the start revision
- * @param maxKeys maximum number of keys in a range that must be read completely
+ * @param maxKeys maximum number of keys in a range whose keys are deleted one by one
  * @param yields returns whether a read ends the attempt at a lock of a live transaction. A
  *     transaction that writes would conflict with that one anyway, and repeated pushes of its
  *     commit revision could prevent it from ever committing
@@ -37,12 +38,21 @@ record StartReads(
     RequestContext context) {
   /** Returns all keys of a range in key order. Fails if there are too many. */
   CompletableFuture<List<KeyValue>> whole(KeyRange range, boolean values) {
-    RangeOptions options = RangeOptions.DEFAULT.withoutCount().withLimit(maxKeys + 1L);
+    return atMost(Math.max(maxKeys, Protocol.MAX_KEYS_OF_RANGE), "read", range, values);
+  }
+
+  /** Same, for a range whose keys are deleted one by one. */
+  CompletableFuture<List<KeyValue>> toDelete(KeyRange range, boolean values) {
+    return atMost(maxKeys, "delete", range, values);
+  }
+
+  private CompletableFuture<List<KeyValue>> atMost(
+      int keys, String verb, KeyRange range, boolean values) {
+    RangeOptions options = RangeOptions.DEFAULT.withoutCount().withLimit(keys + 1L);
     return at(range, values ? options : options.withKeysOnly()).thenApply(found -> {
-      if (found.kvs().size() > maxKeys) {
-        throw TxnRules.tooLarge(
-            "quorate: a distributed transaction may change, or read together with its own writes, ranges of at most "
-                + maxKeys + " keys");
+      if (found.kvs().size() > keys) {
+        throw TxnRules.tooLarge("quorate: this transaction may " + verb + " at most " + keys
+            + " keys of a range; divide the range");
       }
       return found.kvs();
     });
@@ -95,11 +105,13 @@ record StartReads(
     List<CompletableFuture<?>> all = new ArrayList<>();
     reads
         .whole()
-        .forEach((range, values) -> all.add(whole(range, values).thenAccept(kvs -> {
-          synchronized (into) {
-            into.add(kvs, values);
-          }
-        })));
+        .forEach((range, values) ->
+            all.add((reads.deletes(range) ? toDelete(range, values) : whole(range, values))
+                .thenAccept(kvs -> {
+                  synchronized (into) {
+                    into.add(kvs, values);
+                  }
+                })));
     Map<Integer, RangeResult> direct = new HashMap<>();
     for (TxnReads.Direct each : reads.direct()) {
       CompletableFuture<RangeResult> response =

@@ -303,9 +303,7 @@ public final class TransactionClient {
     return Futures.cause(failure) instanceof RefusedException refused
         && refused.isTooLarge()
         && txn.operations()
-            .anyMatch(op -> op instanceof TxnOp.Delete delete
-                && !delete.range().isSingle()
-                && !delete.options().previous());
+            .anyMatch(op -> op instanceof TxnOp.Delete delete && !delete.range().isSingle());
   }
 
   /** Runs a transaction whose deletions are too large for a lock on each key. */
@@ -447,10 +445,8 @@ public final class TransactionClient {
       Committer.Done done, StartReads reads, List<KeyWrite> writes) {
     RangeOptions options =
         RangeOptions.DEFAULT.at(done.revision()).withBelowCompacted().withoutCount();
-    List<Bytes> keys = writes.stream()
-        .filter(write -> write.blind() && write.evaluated() instanceof TxnOp.Update)
-        .map(KeyWrite::key)
-        .toList();
+    List<Bytes> keys =
+        writes.stream().filter(KeyWrite::isBlindUpdate).map(KeyWrite::key).toList();
     return ParallelReads.of(
             keys,
             key -> requests

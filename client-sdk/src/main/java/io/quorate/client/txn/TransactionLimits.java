@@ -12,8 +12,7 @@ import java.time.Duration;
  * @param pause delay between two runs
  * @param lockTtl time without a heartbeat after which others may roll a transaction back, 100 ms or
  *     more
- * @param maxKeys maximum number of keys that a transaction writes, and of keys in a range that it
- *     must read completely
+ * @param maxKeys maximum number of keys that a transaction writes one by one
  * @param maxBytes maximum size of its writes
  * @param partBytes maximum size of one request to a region, unless a single write is larger
  * @param maxConcurrentRequests maximum number of concurrent requests of one transaction

@@ -58,7 +58,8 @@ final class TxnMessages {
     TxnMutation.Builder mutation = TxnMutation.newBuilder()
         .setKey(write.key().toByteString())
         .setSub(write.sub())
-        .setBlind(write.blind());
+        .setBlind(write.blind())
+        .setShared(write.shared());
     if (write.evaluated() instanceof TxnOp.Update update) {
       return mutation.setUpdate(update.change().message()).build();
     }

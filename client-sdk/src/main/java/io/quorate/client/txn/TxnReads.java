@@ -9,6 +9,7 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +33,9 @@ final class TxnReads {
 
   /** Ranges that are needed completely, and whether with their values. */
   private final Map<KeyRange, Boolean> whole = new LinkedHashMap<>();
+
+  /** Those of them whose keys are deleted one by one. */
+  private final Set<KeyRange> deleted = new HashSet<>();
 
   private final List<Direct> direct = new ArrayList<>();
   private final Set<KeyRange> readSet = new LinkedHashSet<>();
@@ -66,6 +70,10 @@ final class TxnReads {
 
   Map<KeyRange, Boolean> whole() {
     return whole;
+  }
+
+  boolean deletes(KeyRange range) {
+    return deleted.contains(range);
   }
 
   List<Direct> direct() {
@@ -127,6 +135,9 @@ final class TxnReads {
       writtenBefore.add(KeyRange.single(update.key()));
     } else if (op instanceof TxnOp.Delete delete) {
       if (!large.isAt(place)) {
+        deleted.addAll(large.remainder(delete.range(), place));
+      }
+      if (!large.isAt(place) || delete.options().previous()) {
         readRemainder(delete.range(), delete.options().previous());
       }
       writtenBefore.add(delete.range());

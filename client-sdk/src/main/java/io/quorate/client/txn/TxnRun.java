@@ -188,7 +188,10 @@ final class TxnRun {
     if (large.isAt(place)) {
       firstSubs.put(place, sub);
       sub += large.subsEach();
-      return new DeleteResult(revision, evaluated.deleted().getOrDefault(place, 0L), List.of());
+      return new DeleteResult(
+          revision,
+          evaluated.deleted().getOrDefault(place, 0L),
+          delete.options().previous() ? visible(delete.range()) : List.of());
     }
     List<KeyValue> toDelete = visible(delete.range());
     for (KeyValue kv : toDelete) {

@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.KeyCursor;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandExecution {
   /** Maximum number of keys that one command may delete. Part of rule version 1. */
-  public static final int MAX_DELETED = 1_000_000;
+  public static final int MAX_DELETED = Protocol.MAX_KEYS_OF_RANGE;
 
   /** Maximum total size of the results of one command. Part of rule version 1. */
   public static final long MAX_RESPONSE_BYTES = 64L << 20;

@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.KeyCursor;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
@@ -14,7 +15,9 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the locks and newer writes that block a command or a read. Stateless. */
@@ -23,10 +26,10 @@ public final class LockConflicts {
   public static final int MAX_NAMED = 64;
 
   /**
-   * Maximum number of live keys that a prewrite checks in the read ranges of a transaction. Part of
-   * rule version 1.
+   * Maximum number of live keys that a prewrite checks in the read ranges of a transaction, in rule
+   * versions 1 to 5.
    */
-  public static final int MAX_LOOKED_AT = 100_000;
+  private static final int MAX_CHECKED_KEYS = 100_000;
 
   private LockConflicts() {}
 
@@ -62,13 +65,35 @@ public final class LockConflicts {
       Predicate<WriteLock> applied) {
     List<Lock> conflict = new ArrayList<>(0);
     for (KeyRange range : ranges) {
-      conflict.addAll(locks.writes(
+      List<WriteLock> met = locks.writes(
           range,
           MAX_NAMED,
           lock -> lock.minCommit() <= revision
-              && (lock.isCommittedDeletion() ? !applied.test(lock) : !past.contains(lock.txn()))));
+              && (lock.isCommittedDeletion()
+                  ? !applied.test(lock)
+                  : lock.isCommittedUpdate() || !past.contains(lock.txn())));
+      if (!met.isEmpty()) {
+        conflict.addAll(undecided(locks, met, revision));
+      }
     }
     return locked(conflict);
+  }
+
+  /** Replaces committed updates by the shared locks for which they wait. No read passes those. */
+  private static List<WriteLock> undecided(LockView locks, List<WriteLock> met, long revision) {
+    Stream<WriteLock> awaited = met.stream()
+        .filter(WriteLock::isCommittedUpdate)
+        .map(WriteLock::range)
+        .distinct()
+        .flatMap(key -> locks
+            .writes(
+                key, MAX_NAMED, lock -> !lock.isCommittedUpdate() && lock.minCommit() <= revision)
+            .stream());
+    List<WriteLock> named = Stream.concat(
+            met.stream().filter(lock -> !lock.isCommittedUpdate()), awaited)
+        .toList();
+    // The locks may have changed since they were met.
+    return named.isEmpty() ? met : named;
   }
 
   /**
@@ -128,15 +153,19 @@ public final class LockConflicts {
   /**
    * Returns a refusal if a transaction cannot lock what it has read and will write: because of
    * locks of other transactions, or writes after its start revision.
+   *
+   * @param shared written keys whose write locks are no conflicts
    */
   public static Optional<Refusal> ofPrewrite(
-      RegionView view, ReadWriteSet what, TxnId own, long start) {
+      RegionView view, ReadWriteSet what, Set<Bytes> shared, TxnId own, long start) {
     LockView locks = view.locks();
     List<Lock> conflict = new ArrayList<>(0);
     if (!locks.isEmpty()) {
       for (ReadWriteSet.Write write : what.writes()) {
         KeyRange keys = write.keys();
-        addWrites(locks, keys, own, conflict);
+        if (!shared.contains(write.key())) {
+          addWrites(locks, keys, own, conflict);
+        }
         addReads(locks, keys, own, conflict);
       }
       for (KeyRange range : what.reads()) {
@@ -157,6 +186,9 @@ public final class LockConflicts {
         return Optional.of(Refusal.conflict(write.key(), written));
       }
     }
+    int maxKeys = view.ruleVersion() < LogCommands.LARGE_READ_RULES
+        ? MAX_CHECKED_KEYS
+        : Protocol.MAX_KEYS_OF_RANGE;
     int visited = 0;
     for (KeyRange range : what.reads()) {
       if (range.isSingle()) {
@@ -174,10 +206,10 @@ public final class LockConflicts {
           }
           // Count only live keys. Garbage collection may have removed tombstones on some replicas,
           // and all must decide alike.
-          if (scan.isLive() && ++visited > MAX_LOOKED_AT) {
+          if (scan.isLive() && ++visited > maxKeys) {
             return Optional.of(
-                Refusal.tooLarge("quorate: a distributed transaction may read at most "
-                    + MAX_LOOKED_AT + " keys of a region"));
+                Refusal.tooLarge("quorate: a distributed transaction may read at most " + maxKeys
+                    + " keys of a region"));
           }
         }
       }

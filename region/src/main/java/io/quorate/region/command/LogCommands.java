@@ -1,5 +1,6 @@
 package io.quorate.region.command;
 
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import java.util.List;
 
@@ -12,9 +13,12 @@ import java.util.List;
  */
 public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand> commands)
     implements RegionEntry {
+  /** Rule version of new entries. A prewrite validates as many keys as a command may delete. */
+  public static final int LARGE_READ_RULES = 6;
+
   /**
-   * Rule version of all new entries. A commit that leaves no version of its primary key leaves a
-   * dedupe record, and a repeated rollback keeps the record of the first one.
+   * Rule version below feature level 16. A commit that leaves no version of its primary key leaves
+   * a dedupe record, and a repeated rollback keeps the record of the first one.
    */
   public static final int LATE_MESSAGE_RULES = 5;
 
@@ -37,9 +41,17 @@ public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand
     commands = List.copyOf(commands);
   }
 
-  /** Creates the entry that a leader proposes. */
+  /** Creates the entry that a leader proposes at a feature level. */
+  public static LogCommands of(long featureLevel, RegionEpoch epoch, List<LoggedCommand> commands) {
+    return new LogCommands(
+        featureLevel < Protocol.SHARED_UPDATES ? LATE_MESSAGE_RULES : LARGE_READ_RULES,
+        epoch,
+        commands);
+  }
+
+  /** Creates an entry that every feature level allows. */
   public static LogCommands of(RegionEpoch epoch, List<LoggedCommand> commands) {
-    return new LogCommands(LATE_MESSAGE_RULES, epoch, commands);
+    return of(Protocol.FEATURE_LEVEL_MIN, epoch, commands);
   }
 
   @Override

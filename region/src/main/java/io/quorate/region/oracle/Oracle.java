@@ -1,5 +1,6 @@
 package io.quorate.region.oracle;
 
+import io.quorate.model.Protocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +68,11 @@ public interface Oracle {
    * includes every completed response.
    */
   OracleState newestKnown();
+
+  /** Returns a feature level that the cluster has reached. */
+  default long featureLevel() {
+    return Protocol.FEATURE_LEVEL_MIN;
+  }
 
   /**
    * Returns the first current revision that this process has seen; {@code Long.MAX_VALUE} before

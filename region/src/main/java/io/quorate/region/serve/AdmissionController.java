@@ -3,6 +3,7 @@ package io.quorate.region.serve;
 import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.RequestKind;
@@ -188,13 +189,20 @@ final class AdmissionController {
         }
       }
       case WRITE -> {
-        Command command = paths.leases().withinBounds(((Parsed.Write) parsed).command());
+        Command command =
+            paths.leases().withinBounds(withinLevel(((Parsed.Write) parsed).command()));
         Call call =
             Call.of(request, sink, deadline, command, context.descriptor().range());
         paths.leases().followRevocation(call);
         admitWrite(call, command, 0);
       }
     }
+  }
+
+  private Command withinLevel(Command command) {
+    return command instanceof Prewrite prewrite && oracle.featureLevel() < Protocol.SHARED_UPDATES
+        ? prewrite.withoutSharing()
+        : command;
   }
 
   private void admitTxnQuery(Call call) {

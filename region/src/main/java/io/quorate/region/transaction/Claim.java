@@ -25,11 +25,17 @@ public final class Claim {
     CLEANUP,
     /** A transaction locks the keys, which ends the turn. */
     LOCK,
+    /** The same for a shared lock, which others of this kind may take at the same time. */
+    SHARED_LOCK,
     /** A transaction reads and commits. Writes outside of transactions wait, too. */
     RESERVATION;
 
     boolean takesLocks() {
-      return this == LOCK || this == RESERVATION;
+      return endsWithLock() || this == RESERVATION;
+    }
+
+    boolean endsWithLock() {
+      return this == LOCK || this == SHARED_LOCK;
     }
   }
 
@@ -60,6 +66,11 @@ public final class Claim {
   /** Returns the claim of a transaction that will lock one range. */
   public static Claim ofLock(TxnId owner, long since, KeyRange range, boolean writes) {
     return new Claim(Kind.LOCK, owner, since, List.of(range), writes ? List.of(range) : List.of());
+  }
+
+  /** Returns the claim of a transaction that will take a shared lock on one key. */
+  public static Claim ofSharedLock(TxnId owner, long since, KeyRange key) {
+    return new Claim(Kind.SHARED_LOCK, owner, since, List.of(), List.of(key));
   }
 
   public Kind kind() {
@@ -126,7 +137,9 @@ public final class Claim {
       found.addAll(locks.writes(
           touchedRanges.get(i),
           limit - found.size(),
-          lock -> foreign.test(lock) && !lock.isCommittedDeletion()));
+          lock -> foreign.test(lock)
+              && !lock.isCommittedDeletion()
+              && !(kind == Kind.SHARED_LOCK && lock.isShared())));
     }
     for (int i = 0; i < writtenRanges.size() && found.size() < limit; i++) {
       locks.reads(writtenRanges.get(i)).stream()

@@ -8,8 +8,20 @@ import org.jspecify.annotations.Nullable;
  * the same command.
  */
 public sealed interface LockChange {
-  /** Change of the write lock on a key; null if it was released. */
-  record Write(Bytes key, @Nullable WriteLock now) implements LockChange {}
+  static Write held(WriteLock lock) {
+    return new Write(lock.id(), lock);
+  }
+
+  static Write released(WriteLock lock) {
+    return new Write(lock.id(), null);
+  }
+
+  /** Change of a write lock; null if it was released. */
+  record Write(TxnKey id, @Nullable WriteLock now) implements LockChange {
+    public Bytes key() {
+      return id.key();
+    }
+  }
 
   /**
    * Change of a read lock.

@@ -20,6 +20,9 @@ public final class LockCodec {
    */
   private static final int FLAGGED_WRITE = 4;
 
+  /** The fields of {@link #WRITE}, the update, and whether it is committed. */
+  private static final int SHARED_WRITE = 5;
+
   private static final int DELETE_FLAG = 1;
   private static final int TTL_FLAG = 2;
   private static final int BLIND_FLAG = 4;
@@ -27,6 +30,7 @@ public final class LockCodec {
   private static final int RANGE_FLAG = 16;
   private static final int KEEP_DEADLINE_FLAG = 32;
   private static final int KEEP_LEASE_FLAG = 64;
+  private static final int SHARED_FLAG = 128;
 
   /** Above the 32 bits of a holder's time to live. */
   private static final long YIELDING_FLAG = 1L << 32;
@@ -40,11 +44,17 @@ public final class LockCodec {
   public static byte[] encode(Lock lock) {
     ByteWriter out = new ByteWriter(128).putByte(FORMAT);
     if (lock instanceof WriteLock write) {
-      out.putByte(write.intent().isBasic() ? WRITE : FLAGGED_WRITE).putBytes(write.key());
+      out.putByte(
+              write.isShared() ? SHARED_WRITE : write.intent().isBasic() ? WRITE : FLAGGED_WRITE)
+          .putBytes(write.key());
       write(out, write.lockHolder());
       out.putVarint(write.minCommit());
       write(out, new ReadWriteSet.Write(write.key(), write.intent()));
       Ranges.write(out, write.spans());
+      write.shared().ifPresent(update -> {
+        write(out, update.change());
+        out.putByte(update.committed() ? 1 : 0);
+      });
     } else if (lock instanceof ReadLock read) {
       out.putByte(READ).putBytes(read.range().start()).putBytes(read.range().end());
       write(out, read.lockHolder());
@@ -62,10 +72,17 @@ public final class LockCodec {
     ByteReader in = open(record, "lock");
     int kind = in.takeByte();
     return switch (kind) {
-      case WRITE, FLAGGED_WRITE -> {
+      case WRITE, FLAGGED_WRITE, SHARED_WRITE -> {
         Bytes key = in.takeBytes();
         yield new WriteLock(
-            key, readHolder(in), in.takeVarint(), readWrite(in, key).intent(), Ranges.read(in));
+            key,
+            readHolder(in),
+            in.takeVarint(),
+            readWrite(in, key).intent(),
+            Ranges.read(in),
+            kind == SHARED_WRITE
+                ? Optional.of(new WriteLock.SharedUpdate(readNumberChange(in), in.takeByte() != 0))
+                : Optional.empty());
       }
 
       case READ -> new ReadLock(new KeyRange(in.takeBytes(), in.takeBytes()), readHolder(in));
@@ -127,7 +144,8 @@ public final class LockCodec {
             | (write.update().isPresent() ? UPDATE_FLAG : 0)
             | (intent.range().isPresent() ? RANGE_FLAG : 0)
             | (intent.keepDeadline() ? KEEP_DEADLINE_FLAG : 0)
-            | (write.keepsLease() ? KEEP_LEASE_FLAG : 0))
+            | (write.keepsLease() ? KEEP_LEASE_FLAG : 0)
+            | (write.shared() ? SHARED_FLAG : 0))
         .putLong(intent.lease())
         .putBytes(intent.value());
     if (intent.ttlMillis() > 0) {
@@ -155,7 +173,8 @@ public final class LockCodec {
         key,
         intent,
         (flags & UPDATE_FLAG) != 0 ? Optional.of(readNumberChange(in)) : Optional.empty(),
-        (flags & KEEP_LEASE_FLAG) != 0);
+        (flags & KEEP_LEASE_FLAG) != 0,
+        (flags & SHARED_FLAG) != 0);
   }
 
   public static void write(ByteWriter out, NumberChange change) {

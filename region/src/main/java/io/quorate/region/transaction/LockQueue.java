@@ -266,6 +266,16 @@ public final class LockQueue<W> {
    * place is the youngest.
    */
   public boolean overtakes(KeyRange range, TxnId by, boolean writes) {
+    return overtakes(range, by, writes, _ -> true);
+  }
+
+  /** Same, for the lock of a write. */
+  public boolean overtakes(ReadWriteSet.Write write, TxnId by) {
+    return overtakes(
+        write.keys(), by, /* writes= */ true, kind -> !write.shared() || kind != Kind.SHARED_LOCK);
+  }
+
+  private boolean overtakes(KeyRange range, TxnId by, boolean writes, Predicate<Kind> excluded) {
     if (isGranted(range, by, writes)) {
       return false;
     }
@@ -274,7 +284,8 @@ public final class LockQueue<W> {
             range,
             writes,
             by,
-            place -> place.granted || own == null || Places.BY_AGE.compare(place, own) < 0)
+            place -> excluded.test(place.claim.kind())
+                && (place.granted || own == null || Places.BY_AGE.compare(place, own) < 0))
         != null;
   }
 
@@ -327,7 +338,7 @@ public final class LockQueue<W> {
 
   /** Ends the turns of a transaction that has locked the range. Its reservations stay. */
   public void locked(KeyRange range, TxnId by) {
-    remove(by, claim -> claim.kind() == Kind.LOCK && claim.conflicts(range, /* writes= */ true));
+    remove(by, claim -> claim.kind().endsWithLock() && claim.conflicts(range, /* writes= */ true));
   }
 
   private void remove(TxnId owner, Predicate<Claim> selected) {
@@ -448,10 +459,11 @@ public final class LockQueue<W> {
                 && places.of(other.claim.owner()).stream().allMatch(own -> own.granted)));
   }
 
-  /** Requests without locks cannot block each other. */
+  /** Requests without locks cannot block each other, nor can those for shared locks. */
   private static boolean excludes(Place<?> one, Place<?> other) {
     return !one.claim.owner().equals(other.claim.owner())
-        && (one.claim.kind().takesLocks() || other.claim.kind().takesLocks());
+        && (one.claim.kind().takesLocks() || other.claim.kind().takesLocks())
+        && (one.claim.kind() != Kind.SHARED_LOCK || other.claim.kind() != Kind.SHARED_LOCK);
   }
 
   private void grant(Place<W> place, long now) {

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Write and read locks, ordered by key. Write locks never overlap each other. Not thread-safe. */
+/** Write and read locks, ordered by key. Only shared write locks overlap. Not thread-safe. */
 final class LockSet {
   /** Order of read locks. Several transactions may lock the same range. */
   private static final Comparator<ReadLock> READS = Comparator.<ReadLock, Bytes>comparing(
@@ -23,7 +23,7 @@ final class LockSet {
 
   private static final LockHolder FIRST_HOLDER = new LockHolder(new TxnId(0, 0), 0, Bytes.EMPTY, 0);
 
-  private final TreeMap<Bytes, WriteLock> writes = new TreeMap<>();
+  private final TreeMap<TxnKey, WriteLock> writes = new TreeMap<>();
   private final TreeSet<ReadLock> points = new TreeSet<>(READS);
   private final TreeSet<ReadLock> wide = new TreeSet<>(READS);
   private int rangeLocks;
@@ -43,10 +43,10 @@ final class LockSet {
     return rangeLocks > 0;
   }
 
-  /** Sets or removes the write lock that starts at the key. Returns the previous one. */
+  /** Sets or removes a write lock. Returns the previous one. */
   @Nullable
-  WriteLock put(Bytes key, @Nullable WriteLock now) {
-    WriteLock before = now == null ? writes.remove(key) : writes.put(key, now);
+  WriteLock put(TxnKey id, @Nullable WriteLock now) {
+    WriteLock before = now == null ? writes.remove(id) : writes.put(id, now);
     rangeLocks +=
         (now != null && now.isRange() ? 1 : 0) - (before != null && before.isRange() ? 1 : 0);
     return before;
@@ -67,13 +67,15 @@ final class LockSet {
     return (lock.range().isSingle() ? points : wide).contains(lock);
   }
 
-  /** Returns the write lock that covers the key. */
+  /** Returns the first write lock that covers the key. */
   @Nullable
   WriteLock write(Bytes key) {
-    if (rangeLocks == 0) {
-      return writes.get(key);
+    TxnKey first = TxnKey.first(key);
+    Map.Entry<TxnKey, WriteLock> from = writes.ceilingEntry(first);
+    if (from != null && from.getKey().key().equals(key)) {
+      return from.getValue();
     }
-    Map.Entry<Bytes, WriteLock> below = writes.floorEntry(key);
+    Map.Entry<TxnKey, WriteLock> below = rangeLocks == 0 ? null : writes.lowerEntry(first);
     return below != null && below.getValue().range().contains(key) ? below.getValue() : null;
   }
 
@@ -83,10 +85,10 @@ final class LockSet {
       return List.of();
     }
     WriteLock first = rangeLocks == 0 ? null : write(range.start());
-    Bytes from = first == null ? range.start() : first.key();
+    TxnKey from = TxnKey.first(first == null ? range.start() : first.key());
     return (range.isUnbounded()
             ? writes.tailMap(from, true)
-            : writes.subMap(from, true, range.end(), false))
+            : writes.subMap(from, true, TxnKey.first(range.end()), false))
         .values();
   }
 

@@ -46,10 +46,10 @@ public final class LockTable implements LockView {
   private final Map<TxnId, LockSet> byHolder = new HashMap<>();
 
   @GuardedBy("this")
-  private final TreeMap<RecordPlace, TxnRecord> commits = new TreeMap<>();
+  private final TreeMap<TxnKey, TxnRecord> commits = new TreeMap<>();
 
   @GuardedBy("this")
-  private final TreeMap<RecordPlace, TxnRecord> records = new TreeMap<>();
+  private final TreeMap<TxnKey, TxnRecord> records = new TreeMap<>();
 
   @GuardedBy("this")
   private final TreeMap<TxnRecord, TxnRecord> marks = new TreeMap<>(BY_START);
@@ -68,26 +68,17 @@ public final class LockTable implements LockView {
   private volatile long lowest = Long.MAX_VALUE;
   private volatile long minStart;
 
-  /** Key of a transaction record. */
-  record RecordPlace(Bytes key, TxnId txn) implements Comparable<RecordPlace> {
-    @Override
-    public int compareTo(RecordPlace other) {
-      int byKey = key.compareTo(other.key);
-      return byKey != 0 ? byKey : txn.compareTo(other.txn);
-    }
-  }
-
   public synchronized void apply(Collection<LockChange> changes) {
     for (LockChange change : changes) {
       if (change instanceof LockChange.Write write) {
-        put(write.key(), write.now());
+        putLock(write.id(), write.now());
       } else if (change instanceof LockChange.Read read) {
         bytes +=
             ((read.held() ? 1 : 0) - (all.contains(read.lock()) ? 1 : 0)) * heapBytes(read.lock());
         all.put(read.lock(), read.held());
         change(read.lock().txn(), own -> own.put(read.lock(), read.held()));
       } else if (change instanceof LockChange.Decision record) {
-        put(new RecordPlace(record.key(), record.txn()), record.now());
+        put(new TxnKey(record.key(), record.txn()), record.now());
       } else if (change instanceof LockChange.MinStart start) {
         minStart = Math.max(minStart, start.now());
       }
@@ -100,18 +91,18 @@ public final class LockTable implements LockView {
   }
 
   @GuardedBy("this")
-  private void put(Bytes key, @Nullable WriteLock now) {
-    WriteLock before = all.put(key, now);
+  private void putLock(TxnKey id, @Nullable WriteLock now) {
+    WriteLock before = all.put(id, now);
     if (before != null) {
       bytes -= heapBytes(before);
       minCommits.merge(before.minCommit(), -1, Integer::sum);
       minCommits.remove(before.minCommit(), 0);
-      change(before.txn(), own -> own.put(key, null));
+      change(before.txn(), own -> own.put(id, null));
     }
     if (now != null) {
       bytes += heapBytes(now);
       minCommits.merge(now.minCommit(), 1, Integer::sum);
-      change(now.txn(), own -> own.put(key, now));
+      change(now.txn(), own -> own.put(id, now));
     }
   }
 
@@ -125,7 +116,7 @@ public final class LockTable implements LockView {
   }
 
   @GuardedBy("this")
-  private void put(RecordPlace place, @Nullable TxnRecord now) {
+  private void put(TxnKey place, @Nullable TxnRecord now) {
     TxnRecord before = now == null ? records.remove(place) : records.put(place, now);
     if (before != null) {
       marks.remove(before);
@@ -274,14 +265,13 @@ public final class LockTable implements LockView {
 
   @Override
   public synchronized @Nullable TxnRecord record(Bytes key, TxnId txn) {
-    return records.get(new RecordPlace(key, txn));
+    return records.get(new TxnKey(key, txn));
   }
 
   /** Returns the records under keys of the range, at most {@code limit}. */
   public synchronized List<TxnRecord> records(KeyRange range, int limit) {
     List<TxnRecord> found = new ArrayList<>();
-    for (TxnRecord record :
-        records.tailMap(new RecordPlace(range.start(), new TxnId(0, 0))).values()) {
+    for (TxnRecord record : records.tailMap(TxnKey.first(range.start())).values()) {
       if (!range.contains(record.key()) || found.size() >= limit) {
         break;
       }
@@ -326,7 +316,7 @@ public final class LockTable implements LockView {
   /** Returns the locks and records in a part of the region. Read locks are limited to this part. */
   public synchronized List<LockChange> part(KeyRange range) {
     List<LockChange> part = new ArrayList<>();
-    all.writes(range).forEach(lock -> part.add(new LockChange.Write(lock.key(), lock)));
+    all.writes(range).forEach(lock -> part.add(LockChange.held(lock)));
     for (ReadLock lock : reads(range)) {
       part.add(new LockChange.Read(
           new ReadLock(lock.range().intersect(range), lock.lockHolder()), true));

@@ -11,7 +11,7 @@ public interface LockView {
   /** Returns whether there are no locks. */
   boolean isEmpty();
 
-  /** Returns the write lock that covers the key. */
+  /** Returns the write lock that covers the key; of shared ones, any. */
   @Nullable
   WriteLock write(Bytes key);
 

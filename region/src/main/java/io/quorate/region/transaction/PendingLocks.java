@@ -22,12 +22,12 @@ public final class PendingLocks implements LockView {
   private final List<LockChange> changes = new ArrayList<>(0);
   /** The locks that the changes have set. */
   private final LockTable added = new LockTable();
-  /** Keys whose stored write lock was replaced or released. */
-  private final Set<Bytes> changedWrites = new HashSet<>();
+  /** Stored write locks that were replaced or released. */
+  private final Set<TxnKey> changedWrites = new HashSet<>();
   /** Read locks that were set or released. */
   private final LockSet changedReads = new LockSet();
 
-  private final TreeMap<LockTable.RecordPlace, Optional<TxnRecord>> records = new TreeMap<>();
+  private final TreeMap<TxnKey, Optional<TxnRecord>> records = new TreeMap<>();
 
   private int newMarks;
   private long minStart;
@@ -39,7 +39,7 @@ public final class PendingLocks implements LockView {
   public void add(LockChange change) {
     changes.add(change);
     if (change instanceof LockChange.Write write) {
-      changedWrites.add(write.key());
+      changedWrites.add(write.id());
       added.apply(List.of(change));
     } else if (change instanceof LockChange.Read read) {
       changedReads.put(read.lock(), true);
@@ -47,8 +47,7 @@ public final class PendingLocks implements LockView {
     } else if (change instanceof LockChange.Decision record) {
       TxnRecord before = record(record.key(), record.txn());
       newMarks += (isMark(record.now()) ? 1 : 0) - (isMark(before) ? 1 : 0);
-      records.put(
-          new LockTable.RecordPlace(record.key(), record.txn()), Optional.ofNullable(record.now()));
+      records.put(new TxnKey(record.key(), record.txn()), Optional.ofNullable(record.now()));
     } else if (change instanceof LockChange.MinStart start) {
       minStart = Math.max(minStart, start.now());
     }
@@ -75,11 +74,13 @@ public final class PendingLocks implements LockView {
       return pending;
     }
     WriteLock lock = stored.write(key);
-    return lock != null && isUnchanged(lock) ? lock : null;
+    return lock == null || isUnchanged(lock)
+        ? lock
+        : writes(KeyRange.single(key), 1).stream().findFirst().orElse(null);
   }
 
   private boolean isUnchanged(WriteLock lock) {
-    return !changedWrites.contains(lock.key());
+    return !changedWrites.contains(lock.id());
   }
 
   @Override
@@ -108,7 +109,7 @@ public final class PendingLocks implements LockView {
     return pending.isEmpty()
         ? unchanged
         : Stream.concat(unchanged.stream(), pending.stream())
-            .sorted(Comparator.comparing(WriteLock::key))
+            .sorted(Comparator.comparing(WriteLock::id))
             .limit(limit)
             .toList();
   }
@@ -133,7 +134,7 @@ public final class PendingLocks implements LockView {
 
   @Override
   public @Nullable TxnRecord record(Bytes key, TxnId txn) {
-    Optional<TxnRecord> pending = records.get(new LockTable.RecordPlace(key, txn));
+    Optional<TxnRecord> pending = records.get(new TxnKey(key, txn));
     return pending == null ? stored.record(key, txn) : pending.orElse(null);
   }
 
@@ -152,12 +153,12 @@ public final class PendingLocks implements LockView {
     TxnRecord oldest = null;
     // At most this many of the stored records have a pending change.
     for (TxnRecord mark : stored.oldestMarks(records.size() + 1)) {
-      if (!records.containsKey(new LockTable.RecordPlace(mark.key(), mark.txn()))) {
+      if (!records.containsKey(new TxnKey(mark.key(), mark.txn()))) {
         oldest = mark;
         break;
       }
     }
-    for (Map.Entry<LockTable.RecordPlace, Optional<TxnRecord>> pending : records.entrySet()) {
+    for (Map.Entry<TxnKey, Optional<TxnRecord>> pending : records.entrySet()) {
       TxnRecord mark = pending.getValue().orElse(null);
       if (mark != null
           && isMark(mark)

@@ -26,9 +26,20 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
    *
    * @param update computes the value from the newest version; the intent has none then
    * @param keepsLease whether a put keeps the lease of the newest version; the intent has none then
+   * @param shared whether a blind update asks for a lock that it shares with other updates
    */
   public record Write(
-      Bytes key, WriteLock.Intent intent, Optional<NumberChange> update, boolean keepsLease) {
+      Bytes key,
+      WriteLock.Intent intent,
+      Optional<NumberChange> update,
+      boolean keepsLease,
+      boolean shared) {
+    /** Creates a write that needs an exclusive lock. */
+    public Write(
+        Bytes key, WriteLock.Intent intent, Optional<NumberChange> update, boolean keepsLease) {
+      this(key, intent, update, keepsLease, false);
+    }
+
     /** Creates an update, or a write with the lease of its intent. */
     public Write(Bytes key, WriteLock.Intent intent, Optional<NumberChange> update) {
       this(key, intent, update, false);
@@ -66,6 +77,16 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
   public ReadWriteSet {
     writes = List.copyOf(writes);
     reads = List.copyOf(reads);
+  }
+
+  /** Returns the same with exclusive locks. */
+  public ReadWriteSet withoutSharing() {
+    return new ReadWriteSet(
+        writes.stream()
+            .map(
+                write -> new Write(write.key(), write.intent(), write.update(), write.keepsLease()))
+            .toList(),
+        reads);
   }
 
   public boolean within(KeyRange region) {

@@ -2,6 +2,7 @@ package io.quorate.region.transaction;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,10 +15,25 @@ import java.util.Optional;
  * @param minCommit least commit revision; never decreases
  * @param intent planned write
  * @param spans on the primary key only: all ranges that the transaction locks, in all regions
+ * @param shared present if other transactions may lock the key for their updates too. The value of
+ *     the intent is then computed when the version is written
  */
 public record WriteLock(
-    Bytes key, LockHolder lockHolder, long minCommit, Intent intent, List<KeyRange> spans)
+    Bytes key,
+    LockHolder lockHolder,
+    long minCommit,
+    Intent intent,
+    List<KeyRange> spans,
+    Optional<SharedUpdate> shared)
     implements Lock {
+  /**
+   * A blind update that does not exclude others.
+   *
+   * @param committed whether it is committed at the lock's least commit revision, and waits for the
+   *     updates that may commit before it
+   */
+  public record SharedUpdate(NumberChange change, boolean committed) {}
+
   /**
    * The write that a transaction will apply to a key when it commits.
    *
@@ -88,6 +104,35 @@ public record WriteLock(
     spans = List.copyOf(spans);
   }
 
+  /** Creates an exclusive lock. */
+  public WriteLock(
+      Bytes key, LockHolder lockHolder, long minCommit, Intent intent, List<KeyRange> spans) {
+    this(key, lockHolder, minCommit, intent, spans, Optional.empty());
+  }
+
+  public TxnKey id() {
+    return isShared() ? new TxnKey(key, txn()) : TxnKey.first(key);
+  }
+
+  public boolean isShared() {
+    return shared.isPresent();
+  }
+
+  public boolean isCommittedUpdate() {
+    return shared.isPresent() && shared.get().committed();
+  }
+
+  /** Returns this shared lock after the commit of its transaction. */
+  public WriteLock committedAt(long revision) {
+    return new WriteLock(
+        key,
+        lockHolder,
+        revision,
+        intent,
+        spans,
+        Optional.of(new SharedUpdate(shared.orElseThrow().change(), /* committed= */ true)));
+  }
+
   @Override
   public KeyRange range() {
     return intent.keysFrom(key);
@@ -109,8 +154,8 @@ public record WriteLock(
   }
 
   public WriteLock pushed(long to) {
-    return isCommittedDeletion()
+    return isCommittedDeletion() || isCommittedUpdate()
         ? this
-        : new WriteLock(key, lockHolder, Math.max(minCommit, to), intent, spans);
+        : new WriteLock(key, lockHolder, Math.max(minCommit, to), intent, spans, shared);
   }
 }

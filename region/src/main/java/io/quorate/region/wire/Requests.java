@@ -40,8 +40,6 @@ import java.util.function.Function;
 
 /** Converts request messages to commands and queries. Stateless. */
 public final class Requests {
-  /** Maximum number of transactions whose locks one read may ignore. */
-  private static final int MAX_PAST = 256;
 
   /** Later puts count on from a restored version, and must not overflow it. */
   private static final long MAX_RESTORED_VERSION = Long.MAX_VALUE / 2;
@@ -60,7 +58,7 @@ public final class Requests {
     }
     if (request.getPastTxnsCount() > 0 && !isSound(request.getPastTxnsList())) {
       return new Parsed.Refused(Refusal.invalid("quorate: a read may skip the locks of at most "
-          + MAX_PAST + " transactions of " + TxnId.BYTES + " bytes each"));
+          + Protocol.MAX_PASSED_TRANSACTIONS + " transactions of " + TxnId.BYTES + " bytes each"));
     }
     try {
       return switch (request.getBodyCase()) {
@@ -111,7 +109,8 @@ public final class Requests {
   }
 
   private static boolean isSound(List<ByteString> past) {
-    return past.size() <= MAX_PAST && past.stream().allMatch(id -> id.size() == TxnId.BYTES);
+    return past.size() <= Protocol.MAX_PASSED_TRANSACTIONS
+        && past.stream().allMatch(id -> id.size() == TxnId.BYTES);
   }
 
   private static Parsed write(Command command) {

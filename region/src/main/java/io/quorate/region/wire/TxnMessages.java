@@ -125,6 +125,13 @@ public final class TxnMessages {
         throw malformed(
             "a deleted range must be alone in its prewrite, not empty, and without the primary key");
       }
+      if (write.shared()
+          && (write.update().isEmpty()
+              || !write.intent().blind()
+              || request.getAtOnce()
+              || write.key().equals(Bytes.of(request.getPrimary())))) {
+        throw malformed("only a blind update of a key other than the primary may share its lock");
+      }
     }
     if (request.hasAppend() && !(request.getAtOnce() && request.getLastAgent())) {
       throw malformed("only the prewrite of a last agent may have an append");
@@ -217,7 +224,8 @@ public final class TxnMessages {
             Optional.empty(),
             put.getKeepDeadline() && put.getTtlMs() > 0),
         update,
-        put.getKeepLease());
+        put.getKeepLease(),
+        mutation.getShared());
   }
 
   private static void require(Optional<io.quorate.region.command.Refusal> refusal) {

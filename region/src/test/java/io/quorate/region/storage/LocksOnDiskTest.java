@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -35,6 +36,7 @@ import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,45 @@ final class LocksOnDiskTest {
 
   private static ReadWriteSet.Write write(Bytes key, int sub) {
     return new ReadWriteSet.Write(key, new WriteLock.Intent(sub, false, 0, Bytes.utf8("new")));
+  }
+
+  @Test
+  void aCommittedUpdateWaitsThroughARestartForTheOneBeforeIt() {
+    TxnId later = new TxnId(3, 4);
+    for (TxnId txn : List.of(TXN, later)) {
+      ReadWriteSet.Write add = new ReadWriteSet.Write(
+          X,
+          new WriteLock.Intent(1, false, 0, Bytes.EMPTY, 0, true),
+          Optional.of(new NumberChange(NumberChange.Kind.ADD, txn.low())),
+          /* keepsLease= */ false,
+          /* shared= */ true);
+      apply(
+          region,
+          0,
+          new Prewrite(
+              new LockHolder(txn, 5, A, 1000),
+              new ReadWriteSet(List.of(add), List.of()),
+              List.of()));
+    }
+    apply(region, 0, resolution(later, ResolveLocks.Fate.COMMITTED, 9));
+    assertThat(region.head(X).isLive()).isFalse();
+
+    disk.reopen();
+    region = disk.store().open(region.descriptor().id());
+    apply(region, 0, resolution(later, ResolveLocks.Fate.ROLLED_BACK, 0));
+    apply(region, 0, resolution(TXN, ResolveLocks.Fate.COMMITTED, 8));
+
+    disk.reopen();
+    region = disk.store().open(region.descriptor().id());
+    assertThat(region.locks().isEmpty()).isTrue();
+    assertThat(region.head(X).version()).isEqualTo(2);
+    assertThat(region.at(X, 8).value()).isEqualTo(Bytes.utf8("2"));
+    assertThat(region.at(X, 9).value()).isEqualTo(Bytes.utf8("6"));
+  }
+
+  private static ResolveLocks resolution(TxnId txn, ResolveLocks.Fate fate, long revision) {
+    return new ResolveLocks(
+        List.of(new ResolveLocks.Resolution(txn, fate, revision, List.of(KeyRange.ALL))));
   }
 
   private static PrimaryTxnCommand.Commit commit(long revision) {

@@ -137,6 +137,7 @@ final class RegionSamples {
     all.wholeRanges();
     all.lastingRetry();
     all.keptDeadlines();
+    all.sharedUpdates();
     all.command(
         "delete-locked-keys",
         LogCommands.KEY_OPERATION_RULES,
@@ -165,6 +166,24 @@ final class RegionSamples {
     add(
         "write-lock-keeping-deadline",
         (Lock) new WriteLock(KEY, HOLDER, 1, intent, SPANS),
+        LockCodec::encode,
+        LockCodec::decode);
+  }
+
+  private void sharedUpdates() {
+    NumberChange change = new NumberChange(NumberChange.Kind.MAX, 84);
+    WriteLock.Intent intent = new WriteLock.Intent(1, false, 0, Bytes.EMPTY, 0, true);
+    ReadWriteSet.Write write =
+        new ReadWriteSet.Write(KEY, intent, Optional.of(change), false, true);
+    command(
+        "prewrite-shared",
+        LogCommands.LARGE_READ_RULES,
+        new Prewrite(HOLDER, new ReadWriteSet(List.of(write), List.of()), List.of()));
+    Optional<WriteLock.SharedUpdate> committed =
+        Optional.of(new WriteLock.SharedUpdate(change, true));
+    add(
+        "write-lock-shared",
+        (Lock) new WriteLock(KEY, HOLDER, 85, intent, List.of(), committed),
         LockCodec::encode,
         LockCodec::decode);
   }

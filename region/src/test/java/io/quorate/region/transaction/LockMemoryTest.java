@@ -19,14 +19,8 @@ class LockMemoryTest {
   private void lock(String name, long start) {
     Bytes key = Bytes.utf8(name);
     WriteLock.Intent intent = new WriteLock.Intent(0, false, 0, Bytes.wrap(new byte[MB]));
-    table.apply(List.of(new LockChange.Write(
-        key,
-        new WriteLock(
-            key,
-            new LockHolder(new TxnId(1, start), start, key, 1),
-            start + 1,
-            intent,
-            List.of()))));
+    table.apply(List.of(LockChange.held(new WriteLock(
+        key, new LockHolder(new TxnId(1, start), start, key, 1), start + 1, intent, List.of()))));
   }
 
   private boolean admits(long start, int bytes) {
@@ -68,7 +62,7 @@ class LockMemoryTest {
     lock("d", 5);
     assertThat(List.of(admits(5, MB), admits(9, 100))).containsOnly(false);
     table.apply(Stream.of("a", "b", "c", "d")
-        .<LockChange>map(key -> new LockChange.Write(Bytes.utf8(key), null))
+        .<LockChange>map(key -> new LockChange.Write(TxnKey.first(Bytes.utf8(key)), null))
         .toList());
     assertThat(memory.used()).isZero();
   }

@@ -43,18 +43,16 @@ final class LockQueueTest {
   }
 
   private void lock(Bytes key, TxnId by) {
-    locks.apply(List.of(new LockChange.Write(
+    locks.apply(List.of(LockChange.held(new WriteLock(
         key,
-        new WriteLock(
-            key,
-            new LockHolder(by, 5, key, 1000),
-            6,
-            new WriteLock.Intent(0, false, 0, Bytes.EMPTY),
-            List.of()))));
+        new LockHolder(by, 5, key, 1000),
+        6,
+        new WriteLock.Intent(0, false, 0, Bytes.EMPTY),
+        List.of()))));
   }
 
   private void unlock(Bytes key) {
-    locks.apply(List.of(new LockChange.Write(key, null)));
+    locks.apply(List.of(new LockChange.Write(TxnKey.first(key), null)));
   }
 
   @Test

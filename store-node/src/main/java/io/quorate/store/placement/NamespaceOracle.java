@@ -75,4 +75,9 @@ record NamespaceOracle(Oracle shared, Supplier<NamespaceTable> table, int namesp
   public long lastingRetriesFrom() {
     return shared.lastingRetriesFrom();
   }
+
+  @Override
+  public long featureLevel() {
+    return shared.featureLevel();
+  }
 }

@@ -157,4 +157,9 @@ public final class PlacementOracle implements Oracle {
   public long lastingRetriesFrom() {
     return memory.lastingRetriesFrom();
   }
+
+  @Override
+  public long featureLevel() {
+    return client.newestKnown().featureLevel();
+  }
 }

@@ -141,7 +141,7 @@ public final class LogCodec {
     }
     in.checkWhole();
     long rules = in.takeVarint();
-    if (rules < LogCommands.NAMELESS_RULES || rules > LogCommands.LATE_MESSAGE_RULES) {
+    if (rules < LogCommands.NAMELESS_RULES || rules > LogCommands.LARGE_READ_RULES) {
       throw in.corrupt(
           "rule version " + rules + " is not supported by this version; run a newer one");
     }

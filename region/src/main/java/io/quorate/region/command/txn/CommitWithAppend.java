@@ -67,6 +67,7 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
             commit.txn(), commit.key(), revision, commit.ranges())
         .apply(view, applyPosition);
     if (primary == null
+        || primary.isShared()
         || !primary.txn().equals(commit.txn())
         || view.locks().record(commit.key(), commit.txn()) != null) {
       // The transaction was decided before.
@@ -77,7 +78,7 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
       // A refusal alone would let the coordinator roll back while a copy of this request can still
       // commit.
       ApplyResult rolledBack = new PrimaryTxnCommand.RollBack(
-              commit.txn(), primary.lockHolder().start(), commit.key(), commit.ranges())
+              commit.txn(), primary.lockHolder().start(), commit.key(), withoutSharedLocks(view))
           .apply(view, applyPosition);
       return ApplyResult.ofLocks(rolledBack.locks(), new Outcome.Refused(Refusal.ROLLED_BACK));
     }
@@ -88,6 +89,16 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
           new Outcome.RevisionTooLow(Math.max(primary.minCommit() - 1, newest.modRevision())));
     }
     return entry.addTo(committed, newest, revision);
+  }
+
+  /**
+   * A refusal writes no version, as the release of a shared lock may. The coordinator releases it.
+   */
+  private List<KeyRange> withoutSharedLocks(RegionView view) {
+    return commit.ranges().stream()
+        .filter(range ->
+            view.locks().writesOf(commit.txn(), range).stream().noneMatch(WriteLock::isShared))
+        .toList();
   }
 
   /** The commit must pass, although it adds one key: it releases the locks of the transaction. */

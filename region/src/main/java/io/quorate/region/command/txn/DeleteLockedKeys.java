@@ -35,20 +35,15 @@ public record DeleteLockedKeys(TxnId txn, long revision, Bytes from, int sub, in
     if (lock != null && isDeletedBy(lock)) {
       if (!lock.key().equals(from)) {
         KeyRange before = new KeyRange(lock.key(), from);
-        release.add(new LockChange.Write(
-            lock.key(), RangeLocks.part(lock, before, lock.intent().sub(), revision)));
+        release.add(LockChange.held(RangeLocks.part(lock, before, lock.intent().sub(), revision)));
       }
       KeyRange rest = new KeyRange(from, lock.range().end());
       release.deleteSome(RangeLocks.part(lock, rest, sub, revision), revision, maxKeys);
     }
     // The transaction may have further locks. The ResolveLocks that finds no range lock ends it.
-    return new ApplyResult(
-        release.mutations(),
-        release.leases(),
-        release.changes(),
-        new Outcome.Done(
-            release.mutations().isEmpty() ? 0 : revision,
-            new Result.Released(release.count(), /* more= */ true)));
+    return release.result(new Outcome.Done(
+        release.mutations().isEmpty() ? 0 : revision,
+        new Result.Released(release.count(), /* more= */ true)));
   }
 
   private boolean isDeletedBy(WriteLock lock) {

@@ -16,6 +16,7 @@ import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
@@ -58,7 +59,7 @@ public record OnePhaseCommit(TxnId txn, long start, ReadWriteSet what)
   @Override
   public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
     Optional<Refusal> refusal =
-        Prewrite.check(view, new LockHolder(txn, start, Bytes.EMPTY, 0), what);
+        Prewrite.check(view, new LockHolder(txn, start, Bytes.EMPTY, 0), what, Set.of());
     if (refusal.isPresent()) {
       return ApplyResult.refused(refusal.get());
     }

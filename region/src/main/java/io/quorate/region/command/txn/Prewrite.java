@@ -25,7 +25,9 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Locks everything that a transaction writes and has read in this region, or nothing.
@@ -41,6 +43,10 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     implements TransactionCommand {
   public Prewrite {
     spans = List.copyOf(spans);
+  }
+
+  public Prewrite withoutSharing() {
+    return new Prewrite(lockHolder, what.withoutSharing(), spans);
   }
 
   @Override
@@ -82,24 +88,30 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     if (isLocked(view)) {
       return new ApplyResult(List.of(), done);
     }
-    Optional<Refusal> refusal = check(view, lockHolder, what).or(() -> checkNotCommitted(view));
+    Set<Bytes> shared = what.writes().stream()
+        .filter(write -> SharedUpdates.admits(view, write))
+        .map(ReadWriteSet.Write::key)
+        .collect(Collectors.toSet());
+    Optional<Refusal> refusal =
+        check(view, lockHolder, what, shared).or(() -> checkNotCommitted(view));
     if (refusal.isPresent()) {
       return ApplyResult.refused(refusal.get());
     }
     long minCommit = Math.max(lockHolder.start(), view.lastRevision()) + 1;
     List<LockChange> changes = new ArrayList<>();
     for (ReadWriteSet.Write write : what.writes()) {
-      WriteLock existing = view.locks().write(write.key());
-      if (existing == null) {
+      if (!holds(view, write)) {
         boolean primary = write.key().equals(lockHolder.primary());
-        changes.add(new LockChange.Write(
+        changes.add(LockChange.held(new WriteLock(
             write.key(),
-            new WriteLock(
-                write.key(),
-                lockHolder,
-                minCommit,
-                write.evaluate(view),
-                primary ? spans : List.of())));
+            lockHolder,
+            minCommit,
+            write.evaluate(view),
+            primary ? spans : List.of(),
+            write
+                .update()
+                .filter(_ -> shared.contains(write.key()))
+                .map(change -> new WriteLock.SharedUpdate(change, /* committed= */ false)))));
       }
     }
     for (KeyRange range : what.reads()) {
@@ -143,11 +155,16 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
             && !view.head(primary).isLive());
   }
 
+  private boolean holds(RegionView view, ReadWriteSet.Write write) {
+    return !view.locks()
+        .writesOf(lockHolder.txn(), KeyRange.single(write.key()))
+        .isEmpty();
+  }
+
   /** Returns whether the same prewrite was applied before. */
   private boolean isLocked(RegionView view) {
     for (ReadWriteSet.Write write : what.writes()) {
-      WriteLock existing = view.locks().write(write.key());
-      if (existing == null || !existing.txn().equals(lockHolder.txn())) {
+      if (!holds(view, write)) {
         return false;
       }
     }
@@ -162,8 +179,13 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     return true;
   }
 
-  /** Returns a refusal if the transaction cannot write or lock its keys here. */
-  static Optional<Refusal> check(RegionView view, LockHolder lockHolder, ReadWriteSet what) {
+  /**
+   * Returns a refusal if the transaction cannot write or lock its keys here.
+   *
+   * @param shared the keys that receive shared locks
+   */
+  static Optional<Refusal> check(
+      RegionView view, LockHolder lockHolder, ReadWriteSet what, Set<Bytes> shared) {
     Optional<Refusal> decided = decided(view, lockHolder, what);
     if (decided.isPresent()) {
       return decided;
@@ -173,7 +195,7 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
       return Optional.of(Refusal.belowGcSafePoint(lockHolder.start()));
     }
     Optional<Refusal> lockConflict =
-        LockConflicts.ofPrewrite(view, what, lockHolder.txn(), lockHolder.start());
+        LockConflicts.ofPrewrite(view, what, shared, lockHolder.txn(), lockHolder.start());
     if (lockConflict.isPresent()) {
       return lockConflict;
     }

@@ -44,10 +44,10 @@ public sealed interface PrimaryTxnCommand
     return 64 + key().length() + Ranges.weight(reaches());
   }
 
-  /** Returns the transaction's lock on the key; null if it holds none. */
+  /** Returns the transaction's exclusive lock on the key; null if it holds none. */
   private static @Nullable WriteLock lockOf(RegionView view, PrimaryTxnCommand what) {
     WriteLock lock = view.locks().write(what.key());
-    return lock != null && lock.txn().equals(what.txn()) ? lock : null;
+    return lock != null && !lock.isShared() && lock.txn().equals(what.txn()) ? lock : null;
   }
 
   private static List<KeyRange> with(Bytes key, List<KeyRange> ranges) {
@@ -78,7 +78,7 @@ public sealed interface PrimaryTxnCommand
       TxnRecord mark = new TxnRecord(what.key(), what.txn(), start, 0, rolledBackSpans(view, what));
       RollbackRecords.add(view.locks(), mark).forEach(release::add);
     }
-    return ApplyResult.ofLocks(release.changes(), done);
+    return release.result(done);
   }
 
   /**
@@ -123,11 +123,7 @@ public sealed interface PrimaryTxnCommand
       TxnRecord created =
           new TxnRecord(key, txn, lock.lockHolder().start(), revision, lock.spans());
       release.add(new LockChange.Decision(key, txn, created));
-      return new ApplyResult(
-          release.mutations(),
-          release.leases(),
-          release.changes(),
-          new Outcome.Done(revision, new Result.Committed(revision)));
+      return release.result(new Outcome.Done(revision, new Result.Committed(revision)));
     }
 
     @Override
@@ -244,7 +240,7 @@ public sealed interface PrimaryTxnCommand
           0, new Result.TxnState(Result.TxnState.Kind.LIVE, pushed.minCommit(), lock.spans()));
       return pushed.equals(lock)
           ? new ApplyResult(List.of(), done)
-          : ApplyResult.ofLocks(List.of(new LockChange.Write(key, pushed)), done);
+          : ApplyResult.ofLocks(List.of(LockChange.held(pushed)), done);
     }
 
     @Override

@@ -45,10 +45,8 @@ final class RangeLocks {
         .map(lock -> lock.range().equals(write.keys())
                 && !lock.isCommittedDeletion()
                 && lock.intent().sub() < write.intent().sub()
-            ? List.of(new LockChange.Write(
-                lock.key(),
-                new WriteLock(
-                    lock.key(), lock.lockHolder(), lock.minCommit(), write.intent(), lock.spans())))
+            ? List.of(LockChange.held(new WriteLock(
+                lock.key(), lock.lockHolder(), lock.minCommit(), write.intent(), lock.spans())))
             : List.of());
   }
 

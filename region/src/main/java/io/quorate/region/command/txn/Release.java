@@ -2,7 +2,9 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.Mutation;
+import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.mvcc.KeyVersion;
@@ -13,9 +15,13 @@ import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,12 @@ final class Release {
   private boolean more;
   private final Set<Bytes> taken = new HashSet<>();
   private final Set<ReadLock> released = new HashSet<>();
+  private final Map<Bytes, SharedUpdates> shared = new HashMap<>();
+
+  /** The versions that shared updates have written, which the view does not show yet. */
+  private final Map<Bytes, Version> updated = new HashMap<>();
+
+  private long committedUpdate;
 
   Release(RegionView view) {
     this.view = view;
@@ -61,9 +73,60 @@ final class Release {
         }
         write(lock.key(), lock.intent(), newest, revision);
       }
-      changes.add(new LockChange.Write(lock.key(), null));
+      changes.add(LockChange.released(lock));
     }
+    resolveShared(txn, ranges, lock -> commitShared(lock, revision));
     releaseReads(txn, ranges);
+  }
+
+  /** The lock of a repeated prewrite writes nothing, as above. */
+  private Optional<WriteLock> commitShared(WriteLock lock, long revision) {
+    if (revision < lock.minCommit()) {
+      return Optional.empty();
+    }
+    committedUpdate = Math.max(committedUpdate, revision);
+    return Optional.of(lock.committedAt(revision));
+  }
+
+  /** Replaces or releases the transaction's shared locks, and writes what they have held back. */
+  private void resolveShared(
+      TxnId txn, List<KeyRange> ranges, Function<WriteLock, Optional<WriteLock>> resolution) {
+    for (KeyRange range : ranges) {
+      for (WriteLock stored : view.locks().writesOf(txn, range)) {
+        if (stored.isShared()) {
+          SharedUpdates updates =
+              shared.computeIfAbsent(stored.key(), key -> new SharedUpdates(view, key));
+          updates
+              .takeUndecided(txn)
+              .ifPresent(lock -> replace(updates, lock, resolution.apply(lock)));
+        }
+      }
+    }
+  }
+
+  private void replace(SharedUpdates updates, WriteLock before, Optional<WriteLock> now) {
+    now.ifPresent(updates::put);
+    List<WriteLock> writable = updates.takeWritable();
+    if (now.filter(writable::contains).isEmpty()) {
+      changes.add(new LockChange.Write(before.id(), now.orElse(null)));
+    }
+    for (WriteLock lock : writable) {
+      Version newest = updated.computeIfAbsent(lock.key(), view::newest);
+      // Only a coordinator that breaks the protocol names the revision of another transaction.
+      if (lock.minCommit() > newest.modRevision()) {
+        write(lock.key(), SharedUpdates.intent(lock, newest), newest, lock.minCommit());
+        updated.put(lock.key(), mutations.getLast().version());
+      }
+      changes.add(LockChange.released(lock));
+    }
+  }
+
+  /**
+   * Returns the greatest revision at which a shared update was committed; 0 for none. The region's
+   * revision must reach it at once, although a later command may write the version.
+   */
+  long committedUpdate() {
+    return committedUpdate;
   }
 
   /** Writes the tombstones of the first keys under a range lock, and moves the lock behind them. */
@@ -75,8 +138,8 @@ final class Release {
           live.key(), new WriteLock.Intent(sub++, true, 0, Bytes.EMPTY), live.version(), revision);
     }
 
-    step.rest().ifPresent(rest -> changes.add(new LockChange.Write(rest.key(), rest)));
-    changes.add(new LockChange.Write(lock.key(), null));
+    step.rest().ifPresent(rest -> changes.add(LockChange.held(rest)));
+    changes.add(LockChange.released(lock));
     more |= step.rest().isPresent();
   }
 
@@ -102,13 +165,14 @@ final class Release {
     }
   }
 
-  /** Releases the transaction's locks in the ranges without writing anything. */
+  /** Releases the transaction's locks in the ranges without its writes. */
   void rollBack(TxnId txn, List<KeyRange> ranges, @Nullable Bytes deciding) {
     for (WriteLock lock : writes(txn, ranges, deciding)) {
       if (!lock.isCommittedDeletion()) {
-        changes.add(new LockChange.Write(lock.key(), null));
+        changes.add(LockChange.released(lock));
       }
     }
+    resolveShared(txn, ranges, _ -> Optional.empty());
     releaseReads(txn, ranges);
   }
 
@@ -116,22 +180,23 @@ final class Release {
   void push(TxnId txn, long minCommit, List<KeyRange> ranges) {
     for (WriteLock lock : writes(txn, ranges, null)) {
       if (lock.minCommit() < minCommit) {
-        changes.add(new LockChange.Write(lock.key(), lock.pushed(minCommit)));
+        changes.add(LockChange.held(lock.pushed(minCommit)));
       }
     }
+    resolveShared(txn, ranges, lock -> Optional.of(lock.pushed(minCommit)));
   }
 
   void add(LockChange change) {
     changes.add(change);
   }
 
-  /** Returns the transaction's write locks in the ranges, each once. */
+  /** Returns the transaction's exclusive write locks in the ranges, each once. */
   private List<WriteLock> writes(TxnId txn, List<KeyRange> ranges, @Nullable Bytes deciding) {
     List<WriteLock> found = new ArrayList<>();
     for (KeyRange range : ranges) {
       for (WriteLock lock : view.locks().writesOf(txn, range)) {
         boolean free = !lock.isPrimary() || lock.key().equals(deciding);
-        if (free && taken.add(lock.key())) {
+        if (free && !lock.isShared() && taken.add(lock.key())) {
           found.add(lock);
         }
       }
@@ -147,6 +212,10 @@ final class Release {
         }
       }
     }
+  }
+
+  ApplyResult result(Outcome outcome) {
+    return new ApplyResult(mutations, leases, changes, outcome);
   }
 
   List<Mutation> mutations() {

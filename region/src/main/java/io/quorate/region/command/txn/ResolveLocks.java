@@ -90,11 +90,9 @@ public record ResolveLocks(List<Resolution> resolutions)
         case PUSHED -> release.push(one.txn(), one.revision(), one.ranges());
       }
     }
-    return new ApplyResult(
-        release.mutations(),
-        release.leases(),
-        release.changes(),
-        new Outcome.Done(newest, new Result.Released(release.count(), release.hasMore())));
+    return release.result(new Outcome.Done(
+        Math.max(newest, release.committedUpdate()),
+        new Result.Released(release.count(), release.hasMore())));
   }
 
   @Override

@@ -39,7 +39,9 @@ public record TxnAppend(Append append, int sub) {
         Version.over(newest, revision, sub, 0, append.value()).withTtl(append.ttlMillis());
     List<Mutation> mutations = new ArrayList<>(committed.mutations());
     mutations.add(new Mutation(key, version));
-    mutations.sort(Comparator.comparingInt(mutation -> mutation.version().sub()));
+    mutations.sort(Comparator.comparing(
+        Mutation::version,
+        Comparator.comparingLong(Version::modRevision).thenComparingInt(Version::sub)));
     List<LeaseChange> leases = new ArrayList<>(committed.leases());
     LeaseChange.addMoves(key, newest, version, leases);
     return new ApplyResult(mutations, leases, committed.locks(), committed.outcome());

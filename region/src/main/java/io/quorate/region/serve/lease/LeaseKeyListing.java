@@ -38,7 +38,8 @@ final class LeaseKeyListing {
     // Before the data: when a lock is released, the writes of its transaction are already visible.
     List<WriteLock> locks = store.locks().holdingBack(range, Long.MAX_VALUE, Integer.MAX_VALUE);
     List<Lock> undecided = locks.stream()
-        .filter(lock -> !lock.isCommittedDeletion() && !past.contains(lock.txn()))
+        .filter(
+            lock -> !lock.isCommittedDeletion() && !lock.isShared() && !past.contains(lock.txn()))
         .filter(lock -> lock.intent().lease() == lease
             || !store.leases().keys(lease, lock.range(), 1).isEmpty())
         .limit(LockConflicts.MAX_NAMED)

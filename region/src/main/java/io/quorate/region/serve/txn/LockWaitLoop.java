@@ -296,7 +296,9 @@ public final class LockWaitLoop {
     } else if (request.getSince() > 0) {
       claim(
           call,
-          Claim.ofLock(self, request.getSince(), range, request.getWrites()),
+          request.getWrites() && request.getShares()
+              ? Claim.ofSharedLock(self, request.getSince(), range)
+              : Claim.ofLock(self, request.getSince(), range, request.getWrites()),
           until,
           GRANT_NANOS);
     } else {
@@ -452,7 +454,7 @@ public final class LockWaitLoop {
       keys.add(write.keys());
       if (atOnce
           ? queue.isTaken(write.key(), txn, /* writes= */ true)
-          : queue.overtakes(write.keys(), txn, /* writes= */ true) && isNew(txn, write.keys())) {
+          : queue.overtakes(write, txn) && isNew(txn, write.keys())) {
         return Optional.of(refuse(txn, write.keys()));
       }
       if (!atOnce && isRevoked(write.intent()) && isNew(txn, write.keys())) {
@@ -493,7 +495,7 @@ public final class LockWaitLoop {
 
   /** The task runs after the write has entered the region's write queue. */
   private void leaveWhenQueued(TxnId txn, List<KeyRange> keys) {
-    if (queue.hasPlace(txn, Kind.LOCK)) {
+    if (queue.hasPlace(txn, Kind.LOCK) || queue.hasPlace(txn, Kind.SHARED_LOCK)) {
       asLeader(() -> keys.forEach(range -> queue.locked(range, txn)));
     }
   }

@@ -318,7 +318,8 @@ public final class WriteLoop implements WriteQueue {
     batch.enter(Batch.Stage.PROPOSED, now);
     calls.forEach(call -> call.reached(StageTimes.Stage.REVISION, now));
     boolean handled = batch.hasOutcomeHandler();
-    LogCommands entry = LogCommands.of(context.descriptor().epoch(), commands);
+    LogCommands entry =
+        LogCommands.of(oracle.featureLevel(), context.descriptor().epoch(), commands);
     Futures.onComplete(raft.propose(batch.encode(entry), term), (result, failure) -> {
       Runnable task = () -> onProposed(batch, result, failure);
       // Outcome handlers may read leases from disk.

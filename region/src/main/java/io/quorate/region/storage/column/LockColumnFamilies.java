@@ -16,6 +16,7 @@ import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.ReadLock;
 import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.TxnKey;
 import io.quorate.region.transaction.TxnRecord;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
@@ -33,10 +34,11 @@ import org.rocksdb.WriteBatch;
  * Reads, writes and splits a region's transaction state in the column families {@code lock} and
  * {@code txn}. Stateless.
  *
- * <p>The storage key of a write lock is {@code key ‖ w}, that of a read lock {@code start ‖ r ‖
- * transaction ‖ end}, and that of a transaction record {@code key ‖ transaction}. The first part is
- * encoded as in {@code data}. So both column families are split and copied by key. Only a read lock
- * may span the key at which a region is split.
+ * <p>The storage key of a write lock is {@code key ‖ w}, that of a shared one {@code key ‖ w ‖
+ * transaction}, that of a read lock {@code start ‖ r ‖ transaction ‖ end}, and that of a
+ * transaction record {@code key ‖ transaction}. The first part is encoded as in {@code data}. So
+ * both column families are split and copied by key. Only a read lock may span the key at which a
+ * region is split.
  */
 public final class LockColumnFamilies {
   private static final byte READ = 'r';
@@ -53,8 +55,8 @@ public final class LockColumnFamilies {
         .toByteArray();
   }
 
-  private static byte[] place(Bytes key) {
-    return place(key, WRITE, Bytes.EMPTY);
+  private static byte[] place(TxnKey lock) {
+    return place(lock.key(), WRITE, lock.isFirst() ? Bytes.EMPTY : lock.txn().toBytes());
   }
 
   private static byte[] place(ReadLock lock) {
@@ -77,9 +79,9 @@ public final class LockColumnFamilies {
     if (change instanceof LockChange.Write write) {
       WriteLock now = write.now();
       if (now == null) {
-        batch.delete(locks, place(write.key()));
+        batch.delete(locks, place(write.id()));
       } else {
-        batch.put(locks, place(write.key()), LockCodec.encode(now));
+        batch.put(locks, place(write.id()), LockCodec.encode(now));
       }
     } else if (change instanceof LockChange.Read read) {
       if (read.held()) {
@@ -113,10 +115,13 @@ public final class LockColumnFamilies {
       LockHolder holder = holders.computeIfAbsent(lock.lockHolder(), first -> first);
       all.add(
           lock instanceof WriteLock write
-              ? new LockChange.Write(
+              ? LockChange.held(new WriteLock(
                   write.key(),
-                  new WriteLock(
-                      write.key(), holder, write.minCommit(), write.intent(), write.spans()))
+                  holder,
+                  write.minCommit(),
+                  write.intent(),
+                  write.spans(),
+                  write.shared()))
               : new LockChange.Read(new ReadLock(lock.range(), holder), true));
     });
     scan(database, StoreDatabase.TXN, range, bytes -> {

@@ -73,9 +73,9 @@ final class LogCodecTest {
   @Test
   void unknownRuleVersionFailsWithAClearMessage() {
     byte[] bytes =
-        LogCodec.encode(new LogCommands(LogCommands.LATE_MESSAGE_RULES + 1, EPOCH, List.of()));
+        LogCodec.encode(new LogCommands(LogCommands.LARGE_READ_RULES + 1, EPOCH, List.of()));
     assertThatThrownBy(() -> LogCodec.decode(bytes))
-        .hasMessageContaining("rule version " + (LogCommands.LATE_MESSAGE_RULES + 1)
+        .hasMessageContaining("rule version " + (LogCommands.LARGE_READ_RULES + 1)
             + " is not supported by this version; run a newer one");
   }
 

@@ -16,10 +16,12 @@ import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.ReadLock;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.TxnKey;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests each rule by which a lock or a newer write blocks a request, at its exact boundary. */
@@ -40,7 +42,7 @@ class LockConflictsTest {
   private WriteLock lock(Bytes key, long minCommit, WriteLock.Intent intent) {
     WriteLock lock =
         new WriteLock(key, new LockHolder(HOLDER, 5, key, 1000), minCommit, intent, List.of());
-    locks.apply(List.of(new LockChange.Write(key, lock)));
+    locks.apply(List.of(LockChange.held(lock)));
     return lock;
   }
 
@@ -66,12 +68,13 @@ class LockConflictsTest {
   }
 
   private Optional<Refusal> prewriteOfRead(KeyRange read, TxnId txn, long start) {
-    return LockConflicts.ofPrewrite(region, new ReadWriteSet(List.of(), List.of(read)), txn, start);
+    return LockConflicts.ofPrewrite(
+        region, new ReadWriteSet(List.of(), List.of(read)), Set.of(), txn, start);
   }
 
   private Optional<Refusal> prewriteOfPut(Bytes key, TxnId txn) {
     List<ReadWriteSet.Write> put = List.of(new ReadWriteSet.Write(key, PUT));
-    return LockConflicts.ofPrewrite(region, new ReadWriteSet(put, List.of()), txn, 5);
+    return LockConflicts.ofPrewrite(region, new ReadWriteSet(put, List.of()), Set.of(), txn, 5);
   }
 
   private void put(Bytes key, long revision) {
@@ -104,7 +107,7 @@ class LockConflictsTest {
     assertThat(locks.write(C)).isNull();
     assertThat(prewriteOfPut(B, OTHER)).contains(lockedBy(deletion));
 
-    locks.apply(List.of(new LockChange.Write(A, null)));
+    locks.apply(List.of(new LockChange.Write(TxnKey.first(A), null)));
 
     assertThat(locks.hasRangeLocks()).isFalse();
     assertThat(prewriteOfPut(B, OTHER)).isEmpty();

@@ -15,35 +15,45 @@ import org.junit.jupiter.api.Test;
 final class TransactionProperties {
   @Test
   void transactionsAreWholeWhenMessagesKeepUp() {
-    runWorlds(Delivery.FAST, 400);
+    runWorlds(Delivery.FAST, 400, /* updates= */ false);
   }
 
   @Test
   void transactionsAreWholeWhenMostAreAbandoned() {
-    runWorlds(Delivery.SLOW, 800);
+    runWorlds(Delivery.SLOW, 800, /* updates= */ false);
   }
 
-  private static void runWorlds(Delivery delivery, int steps) {
+  @Test
+  void sharedUpdatesAreWrittenInTheOrderOfTheirRevisions() {
+    runWorlds(Delivery.FAST, 600, /* updates= */ true);
+  }
+
+  private static void runWorlds(Delivery delivery, int steps, boolean updates) {
     Long only = Long.getLong("seed");
     long seeds = only == null ? Long.getLong("seeds", 500) : 1;
     long committed = 0;
+    long heldBack = 0;
     for (long i = 0; i < seeds; i++) {
-      committed += run(only == null ? SeedBase.plus(i) : only, delivery, steps);
+      TransactionWorld world =
+          run(only == null ? SeedBase.plus(i) : only, delivery, steps, updates);
+      committed += world.committed();
+      heldBack += world.heldBack();
     }
     if (only == null) {
       assertThat(committed).as("transactions that made it").isGreaterThan(seeds);
+      assertThat(heldBack > 0).as("whether committed updates waited").isEqualTo(updates);
     }
   }
 
-  private static int run(long seed, Delivery delivery, int steps) {
+  private static TransactionWorld run(long seed, Delivery delivery, int steps, boolean updates) {
     try {
-      TransactionWorld world = new TransactionWorld(seed, delivery);
+      TransactionWorld world = new TransactionWorld(seed, delivery, updates);
       for (int step = 0; step < steps; step++) {
         world.step();
       }
       world.settle();
       world.check();
-      return world.committed();
+      return world;
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }

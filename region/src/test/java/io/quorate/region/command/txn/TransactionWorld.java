@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
@@ -30,10 +31,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionWorld {
   private static final int KEYS = 12;
+
+  /** Transactions only update these, mostly with shared locks. */
+  private static final List<Bytes> COUNTERS = List.of(Bytes.utf8("k00+"), Bytes.utf8("k06+"));
 
   /** A command that waits to be applied, in the order of revision requests. */
   private record Proposal(LoggedCommand loggedCommand, Consumer<Outcome> onResponse) {}
@@ -77,6 +84,9 @@ final class TransactionWorld {
     boolean gaveUp;
     boolean committing;
     long reported;
+
+    /** The least commit revision that its primary has reported to a reader. */
+    long pushedTo;
 
     Bytes primary() {
       return writes.get(0).key();
@@ -127,7 +137,7 @@ final class TransactionWorld {
     private void lockedRead(KeyRange range, KeyRange part) {
       List<KeyRange> known = parts.computeIfAbsent(range, all -> new ArrayList<>());
       known.add(part);
-      boolean whole = keys().stream()
+      boolean whole = keysAndCounters().stream()
           .filter(range::contains)
           .allMatch(key -> known.stream().anyMatch(one -> one.contains(key)));
       if (whole) {
@@ -182,6 +192,7 @@ final class TransactionWorld {
 
   private final Random random;
   private final Delivery delivery;
+  private final boolean updates;
   private final TreeMap<Bytes, Place> regions = new TreeMap<>();
   private final List<Runnable> wire = new ArrayList<>();
   private final List<Coordinator> coordinators = new ArrayList<>();
@@ -191,9 +202,12 @@ final class TransactionWorld {
   private final List<Seen> seen = new ArrayList<>();
   private final List<Resolved> resolvedRevisions = new ArrayList<>();
   private long oracle = 1;
+  private int heldBack;
   private long nextRegion = 2;
 
-  TransactionWorld(long seed, Delivery delivery) {
+  /** @param updates whether transactions also update the counters */
+  TransactionWorld(long seed, Delivery delivery, boolean updates) {
+    this.updates = updates;
     random = new Random(seed);
     this.delivery = delivery;
     regions.put(
@@ -210,6 +224,15 @@ final class TransactionWorld {
       keys.add(Bytes.utf8(String.format(Locale.ROOT, "k%02d", i)));
     }
     return keys;
+  }
+
+  private static List<Bytes> keysAndCounters() {
+    return Stream.concat(keys().stream(), COUNTERS.stream()).toList();
+  }
+
+  /** Returns how often a committed update had to wait for another one. */
+  int heldBack() {
+    return heldBack;
   }
 
   int committed() {
@@ -258,6 +281,11 @@ final class TransactionWorld {
           all.get(i),
           new WriteLock.Intent(i, delete, 0, delete ? Bytes.EMPTY : Bytes.utf8("t" + one.id))));
     }
+    for (Bytes counter : COUNTERS) {
+      if (updates && random.nextInt(3) > 0) {
+        one.writes.add(update(counter, one.writes.size()));
+      }
+    }
     if (random.nextBoolean()) {
       Bytes from = all.get(writes);
       one.reads.add(
@@ -266,6 +294,21 @@ final class TransactionWorld {
     coordinators.add(one);
     byId.put(one.id, one);
     one.prewrite();
+  }
+
+  private ReadWriteSet.Write update(Bytes counter, int sub) {
+    NumberChange change = switch (random.nextInt(12)) {
+      case 0 -> new NumberChange(NumberChange.Kind.MIN, random.nextInt(50));
+      case 1 -> new NumberChange(NumberChange.Kind.MAX, random.nextInt(50));
+      case 2 -> new NumberChange(NumberChange.Kind.ADD, Long.MAX_VALUE / 2);
+      default -> new NumberChange(NumberChange.Kind.ADD, random.nextInt(20) - 5);
+    };
+    return new ReadWriteSet.Write(
+        counter,
+        new WriteLock.Intent(sub, false, 0, Bytes.EMPTY, 0, true),
+        Optional.of(change),
+        /* keepsLease= */ false,
+        /* shared= */ random.nextInt(10) > 0);
   }
 
   private void coordinate() {
@@ -362,6 +405,8 @@ final class TransactionWorld {
       }
       if (state.kind() == Result.TxnState.Kind.ROLLED_BACK) {
         decided(owner, 0);
+      } else if (decision == ResolveLocks.Fate.PUSHED && owner != null) {
+        owner.pushedTo = Math.max(owner.pushedTo, state.revision());
       }
       resolve(
           lock.txn(),
@@ -398,12 +443,15 @@ final class TransactionWorld {
     if (inFlight || revision < place.one.gcSafePoint()) {
       return;
     }
-    if (LockConflicts.ofRead(place.one.locks(), List.of(range), revision, List.of())
-        .isPresent()) {
+    List<TxnId> past = coordinators.stream()
+        .filter(one -> one.pushedTo > revision)
+        .map(one -> one.id)
+        .toList();
+    if (LockConflicts.ofRead(place.one.locks(), List.of(range), revision, past).isPresent()) {
       return;
     }
     Map<Bytes, Long> versions = new TreeMap<>();
-    for (Bytes key : keys()) {
+    for (Bytes key : keysAndCounters()) {
       if (range.contains(key)) {
         versions.put(key, place.one.at(key, revision).orAbsent().modRevision());
       }
@@ -548,6 +596,8 @@ final class TransactionWorld {
     for (Mutation mutation : written) {
       record(mutation);
     }
+    heldBack +=
+        place.one.locks().writes(KeyRange.ALL, 1, WriteLock::isCommittedUpdate).size();
     next.onResponse().accept(outcome);
   }
 
@@ -614,12 +664,34 @@ final class TransactionWorld {
     for (Coordinator one : coordinators) {
       checkWhole(one, decisions.getOrDefault(one.id, 0L));
     }
+    COUNTERS.forEach(this::checkCounter);
     for (Seen one : seen) {
       one.versions()
           .forEach((key, version) -> assertThat(shown(key, one.revision()))
               .as("what was read of " + key + " at " + one.revision() + " stays so")
               .isEqualTo(version));
     }
+  }
+
+  /** Checks that each committed update, and no other, has changed the version before its own. */
+  private void checkCounter(Bytes counter) {
+    TreeMap<Long, NumberChange> committed = new TreeMap<>();
+    for (Coordinator one : coordinators) {
+      long revision = decisions.getOrDefault(one.id, 0L);
+      one.writes.stream()
+          .filter(write -> revision > 0 && write.key().equals(counter))
+          .forEach(write -> committed.put(revision, write.update().orElseThrow()));
+    }
+    Optional<Bytes> before = Optional.empty();
+    for (Version version : history.getOrDefault(counter, new TreeMap<>()).values()) {
+      if (version.isLive()) {
+        NumberChange change = Objects.requireNonNull(committed.remove(version.modRevision()));
+        assertThat(version.value())
+            .isEqualTo(NumberChange.format(change.applyTo(before).orElseThrow()));
+      }
+      before = version.liveValue();
+    }
+    assertThat(committed).as("updates without a version").isEmpty();
   }
 
   private long shown(Bytes key, long revision) {
@@ -634,6 +706,9 @@ final class TransactionWorld {
    */
   private void checkWhole(Coordinator one, long committed) {
     for (ReadWriteSet.Write write : one.writes) {
+      if (write.update().isPresent()) {
+        continue;
+      }
       TreeMap<Long, Version> versions = history.getOrDefault(write.key(), new TreeMap<>());
       Bytes value = Bytes.utf8("t" + one.id);
       boolean own =
