@@ -37,7 +37,7 @@ class StoreConfigTest {
             StoreSecurity.plaintext(),
             new SplitConfig(
                 new SplitLimits(
-                    100_663_296, 960_000, 20_000, 31_457_280, 1L << 30, /* given= */ false),
+                    100_663_296, 960_000, 20_000, 31_457_280, 1L << 30, 10L << 30),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(1),
                 20_000_000,
