@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.client.txn.LockMode;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
@@ -459,7 +460,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
         .setPatienceMs((int) wait.maxWaitMillis())
         .setSince(wait.since())
         .setTxnId(wait.self().toByteString())
-        .setWrites(wait.writes());
+        .setWrites(wait.mode() != LockMode.READ).setShares(wait.mode() == LockMode.SHARED_UPDATE);
     return wire.request(
             wait.range().start(), wait.range(), true, Request.newBuilder().setLockWait(body))
         .thenApply(SimTxnCalls::waited);
