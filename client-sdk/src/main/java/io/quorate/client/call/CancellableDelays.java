@@ -1,5 +1,6 @@
 package io.quorate.client.call;
 
+import java.util.concurrent.CancellationException;
 import io.quorate.client.ClientClosedException;
 import io.quorate.concurrent.Futures;
 import java.util.Map;
@@ -16,6 +17,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@link RegionClient}. Thread-safe.
  */
 public final class CancellableDelays {
+  /** Most delays are cancelled, and a stack trace for each would cost more than its timer. */
+  private static final class Delay extends CompletableFuture<Void> {
+    private static final CancellationException CANCELLED = new CancellationException();
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+      return completeExceptionally(CANCELLED) || isCancelled();
+    }
+  }
+
   private final ScheduledExecutorService loop;
   private final Map<Long, CompletableFuture<Void>> open = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -31,7 +42,7 @@ public final class CancellableDelays {
    * the client is closed, and may be cancelled.
    */
   public CompletableFuture<Void> pause(long nanos) {
-    CompletableFuture<Void> over = new CompletableFuture<>();
+    CompletableFuture<Void> over = new Delay();
     long number = numbers.incrementAndGet();
     open.put(number, over);
     try {

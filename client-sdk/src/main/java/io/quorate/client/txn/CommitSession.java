@@ -144,12 +144,18 @@ final class CommitSession {
   private void awaitHeartbeat() {
     long millis = Math.max(1, head.ttlMillis() / 3);
     nextHeartbeat = requests.pause(TimeUnit.MILLISECONDS.toNanos(millis));
-    Futures.ignore(nextHeartbeat.thenRun(() -> post(() -> {
-      if (!coordinator.ended() && !dead) {
-        awaitHeartbeat();
-        coordinator.on(new CommitEvent.HeartbeatDue()).forEach(this::execute);
+    Futures.onComplete(nextHeartbeat, (_, cancelled) -> {
+      if (cancelled == null) {
+        post(this::onHeartbeatDue);
       }
-    })));
+    });
+  }
+
+  private void onHeartbeatDue() {
+    if (!coordinator.ended() && !dead) {
+      awaitHeartbeat();
+      coordinator.on(new CommitEvent.HeartbeatDue()).forEach(this::execute);
+    }
   }
 
   private static String message(Throwable failure) {

@@ -145,17 +145,30 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
 
   @Override
   public CompletableFuture<Void> forget(TransactionId id, long deadlineNanos) {
-    ForgetTxnRequest body = TxnMessages.forget(id);
+    return forget(List.of(id), deadlineNanos);
+  }
+
+  /** Deletes the records one by one if a split has divided their primary keys. */
+  CompletableFuture<Void> forget(List<TransactionId> ids, long deadlineNanos) {
+    ForgetTxnRequest body = TxnMessages.forget(ids);
+    List<Bytes> primaries = ids.stream().map(TransactionId::primary).sorted().toList();
     return sender
-        .atPrimary(
+        .request(
             RequestKind.FORGET_TXN,
-            id,
+            primaries.getFirst(),
+            ids.size() == 1 ? null : KeyRange.of(primaries.getFirst(), primaries.getLast().next()),
+            /* writes= */ false,
             body.getSerializedSize(),
             request -> request.setForgetTxn(body),
             Response.BodyCase.FORGET_TXN,
             response -> true,
             deadlineNanos)
-        .thenAccept(done -> {});
+        .thenAccept(done -> {})
+        .exceptionallyCompose(failure -> ids.size() > 1 && isSpanning(failure)
+            ? CompletableFuture.allOf(ids.stream()
+                .map(id -> forget(id, deadlineNanos))
+                .toArray(CompletableFuture[]::new))
+            : CompletableFuture.failedFuture(failure));
   }
 
   @Override

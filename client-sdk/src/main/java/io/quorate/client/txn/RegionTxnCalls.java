@@ -1,5 +1,8 @@
 package io.quorate.client.txn;
 
+import io.quorate.client.route.Route;
+import io.quorate.concurrent.Futures;
+import java.util.Optional;
 import io.quorate.api.Internal;
 import io.quorate.auth.TxnSecret;
 import io.quorate.client.Authorization;
@@ -48,6 +51,7 @@ public final class RegionTxnCalls implements CommitRequests {
   private final StepSender sender;
   private final RegionLockCalls locks;
   private final AtomicLong lastNumber;
+  private final RecordDeletions records;
 
   public RegionTxnCalls(
       RegionClient regions, OracleClient oracle, ClientConfig config, Executor callbacks) {
@@ -58,6 +62,9 @@ public final class RegionTxnCalls implements CommitRequests {
     this.lastNumber = new AtomicLong();
     this.sender = new StepSender(regions, TxnSecret.random(), RequestContext.INLINE);
     this.locks = new RegionLockCalls(regions, oracle, sender, config.transactions());
+    this.records = new RecordDeletions(
+        ids -> Futures.ignore(locks.forget(ids, regions.deadlineNanos(Optional.empty()))),
+        regions.cancellableDelays()::pause);
   }
 
   private RegionTxnCalls(RegionTxnCalls shared, Authorization authorization) {
@@ -69,6 +76,7 @@ public final class RegionTxnCalls implements CommitRequests {
         regions, shared.sender.secret(), RequestContext.INLINE.withAuthorization(authorization));
     this.locks = shared.locks;
     this.lastNumber = shared.lastNumber;
+    this.records = shared.records;
   }
 
   /** Returns the requests about the locks of other transactions. */
@@ -301,7 +309,14 @@ public final class RegionTxnCalls implements CommitRequests {
 
   @Override
   public CompletableFuture<Void> forget(TransactionId id, long deadlineNanos) {
-    return locks.forget(id, deadlineNanos);
+    return pieces(KeyRange.single(id.primary()), deadlineNanos).thenCompose(pieces -> {
+      Route route = pieces.getFirst().route();
+      if (route == null) {
+        return locks.forget(id, deadlineNanos);
+      }
+      records.add(route.region().id(), id);
+      return CompletableFuture.allOf();
+    });
   }
 
   /**

@@ -133,12 +133,14 @@ final class TxnMessages {
         .build();
   }
 
-  static ForgetTxnRequest forget(TransactionId id) {
-    return ForgetTxnRequest.newBuilder()
-        .addTxns(ForgetTxnRequest.Decided.newBuilder()
-            .setTxnId(id.id().toByteString())
-            .setPrimary(id.primary().toByteString()))
-        .build();
+  static ForgetTxnRequest forget(List<TransactionId> ids) {
+    ForgetTxnRequest.Builder request = ForgetTxnRequest.newBuilder();
+    for (TransactionId id : ids) {
+      request.addTxns(ForgetTxnRequest.Decided.newBuilder()
+          .setTxnId(id.id().toByteString())
+          .setPrimary(id.primary().toByteString()));
+    }
+    return request.build();
   }
 
   static PrimaryState state(TxnStateResponse response) {
