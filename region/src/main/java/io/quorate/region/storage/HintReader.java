@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.region.storage.format.Head;
@@ -18,6 +19,10 @@ public final class HintReader {
   /** A longer value costs more in the log than its lookup on the followers. */
   private static final int MAX_VALUE_BYTES = 512;
 
+  /** Entries without hints after one whose heads were mostly too long, as the next will be. */
+  private static final int PAUSE_ENTRIES = 15;
+
+  private final AtomicInteger paused = new AtomicInteger();
   private final SharedStore store;
   private final RegionStore region;
   private final RocksView versions;
@@ -28,11 +33,12 @@ public final class HintReader {
     this.versions = versions;
   }
 
-  /** Returns whether an entry with this many keys to look up should have hints. */
+  /** Returns whether the next entry, with this many keys to look up, should have hints. */
   public boolean isWorthReading(int keys) {
     return keys >= store.layout().hintedPuts()
         && store.database().hasVersionsInPlace()
-        && region.descriptor().peers().size() > 1;
+        && region.descriptor().peers().size() > 1
+ && paused.getAndUpdate(left -> Math.max(0, left - 1)) == 0;
   }
 
   /** Blocks on disk I/O. */
@@ -58,6 +64,9 @@ public final class HintReader {
           && head.version().value().length() <= MAX_VALUE_BYTES) {
         heads.put(key, head);
       }
+    }
+    if (4 * heads.size() < owned.size()) {
+      paused.set(PAUSE_ENTRIES);
     }
     return new HeadHints(state.position().index(), heads);
   }
