@@ -378,6 +378,7 @@ public final class StoreNode implements AutoCloseable {
         new CommitLatency(metrics)
             .andThen(new SaturationReport(engine.raft()::appendDelayNanos, processors))
             .andThen(new SplitLimitsReport(config.split().limits()))
+            .andThen(stats -> splits.addTo(stats))
             .andThen(
                 new LeadershipFailureReport(engine.raft()::leadershipFailures, System::nanoTime))
             .andThen(clientLag::addTo)

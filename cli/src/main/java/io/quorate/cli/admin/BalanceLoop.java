@@ -49,7 +49,7 @@ public record BalanceLoop(PlacementClient placement, PrintWriter progress) {
   private BalanceProgress read() {
     try {
       return BalanceProgress.of(
-          placement.listStores().join(),
+          placement.stores().join(),
           placement.admin().listSchedulers().join(),
           placement.listAllRegions().join().stream().map(Located::region).toList());
     } catch (CompletionException e) {

@@ -2,11 +2,13 @@ package io.quorate.cli.admin;
 
 import io.quorate.cli.text.MovesText;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.SchedulerStatus;
 import io.quorate.proto.SchedulersResponse;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
+import io.quorate.store.background.ClusterSize;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,8 +30,8 @@ record BalanceProgress(String line, boolean isIdle, boolean isBalanced) {
 
   /** @param regions of all namespaces */
   static BalanceProgress of(
-      List<StoreStatus> allStores, SchedulersResponse schedulers, List<RegionDescriptor> regions) {
-    List<StoreStatus> stores = allStores.stream()
+      ListStoresResponse cluster, SchedulersResponse schedulers, List<RegionDescriptor> regions) {
+    List<StoreStatus> stores = cluster.getStoresList().stream()
         .filter(store -> store.getStore().getState() != StoreState.RETIRED)
         .toList();
     int running = schedulers.getSchedulersList().stream()
@@ -40,13 +42,20 @@ record BalanceProgress(String line, boolean isIdle, boolean isBalanced) {
         .filter(store -> !store.hasStats() || store.getUnresponsive())
         .map(store -> "  no heartbeat of store " + store.getStore().getStoreId())
         .collect(Collectors.joining());
-    boolean isIdle =
-        silent.isEmpty() && schedulers.getPlanning() && running == 0 && !schedulers.getMoreToDo();
+    // The parts of a large region move after its split, which takes a scan.
+    boolean splits = !ClusterSize.isFullyReplicated(cluster)
+        && stores.stream().anyMatch(store -> store.getStats().getSplitsDue());
+    boolean isIdle = silent.isEmpty()
+        && !splits
+        && schedulers.getPlanning()
+        && running == 0
+        && !schedulers.getMoreToDo();
     String differences = isIdle ? differences(stores, regions) : "";
     return new BalanceProgress(
         "replicas " + counts(stores, StoreStats::getRegionCount) + "  leaders "
             + counts(stores, StoreStats::getLeaderCount) + "  moving " + running
-            + MovesText.after("  ", schedulers.getMovesLeft()) + silent + differences,
+            + MovesText.after("  ", schedulers.getMovesLeft()) + (splits ? "  splitting" : "")
+            + silent + differences,
         isIdle,
         isIdle && differences.isEmpty());
   }

@@ -7,6 +7,8 @@ import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.Replication;
 import io.quorate.proto.SchedulerStatus;
 import io.quorate.proto.SchedulersResponse;
 import io.quorate.proto.StoreState;
@@ -35,7 +37,13 @@ class BalanceProgressTest {
   }
 
   private static BalanceProgress progress(SchedulersResponse schedulers, StoreStatus... stores) {
-    return BalanceProgress.of(List.of(stores), schedulers, REGIONS);
+    return BalanceProgress.of(
+        ListStoresResponse.newBuilder()
+            .addAllStores(List.of(stores))
+            .setReplication(Replication.newBuilder().setMaxReplicas(1))
+            .build(),
+        schedulers,
+        REGIONS);
   }
 
   @Test
@@ -80,5 +88,15 @@ class BalanceProgressTest {
     silent.getStoreBuilder().setState(StoreState.RETIRED);
     assertThat(progress(IDLE, store(1, 2), store(2, 1), silent.build()).isBalanced())
         .isTrue();
+  }
+
+  @Test
+  void waitsForTheSplitOfALargeRegion() {
+    StoreStatus.Builder leader = store(1, 2).toBuilder();
+    leader.getStatsBuilder().setSplitsDue(true);
+
+    assertThat(progress(IDLE, leader.build(), store(2, 1)))
+        .isEqualTo(new BalanceProgress(
+            "replicas  2  1  leaders  0  0  moving 0  splitting", false, false));
   }
 }

@@ -1,9 +1,9 @@
 package io.quorate.client.call;
 
-import java.util.concurrent.CancellationException;
 import io.quorate.client.ClientClosedException;
 import io.quorate.concurrent.Futures;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;

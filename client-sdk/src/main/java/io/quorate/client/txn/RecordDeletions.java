@@ -35,8 +35,7 @@ final class RecordDeletions {
   private final Map<RegionId, List<TransactionId>> waiting = new HashMap<>();
 
   /** @param pause see {@link CommitRequests#pause} */
-  RecordDeletions(
-      Consumer<List<TransactionId>> send, LongFunction<CompletableFuture<Void>> pause) {
+  RecordDeletions(Consumer<List<TransactionId>> send, LongFunction<CompletableFuture<Void>> pause) {
     this.send = send;
     this.pause = pause;
   }

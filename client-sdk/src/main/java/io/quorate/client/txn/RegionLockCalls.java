@@ -156,7 +156,9 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
         .request(
             RequestKind.FORGET_TXN,
             primaries.getFirst(),
-            ids.size() == 1 ? null : KeyRange.of(primaries.getFirst(), primaries.getLast().next()),
+            ids.size() == 1
+                ? null
+                : KeyRange.of(primaries.getFirst(), primaries.getLast().next()),
             /* writes= */ false,
             body.getSerializedSize(),
             request -> request.setForgetTxn(body),
@@ -165,9 +167,8 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
             deadlineNanos)
         .thenAccept(done -> {})
         .exceptionallyCompose(failure -> ids.size() > 1 && isSpanning(failure)
-            ? CompletableFuture.allOf(ids.stream()
-                .map(id -> forget(id, deadlineNanos))
-                .toArray(CompletableFuture[]::new))
+            ? CompletableFuture.allOf(
+                ids.stream().map(id -> forget(id, deadlineNanos)).toArray(CompletableFuture[]::new))
             : CompletableFuture.failedFuture(failure));
   }
 

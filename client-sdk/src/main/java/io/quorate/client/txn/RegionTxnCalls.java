@@ -1,8 +1,5 @@
 package io.quorate.client.txn;
 
-import io.quorate.client.route.Route;
-import io.quorate.concurrent.Futures;
-import java.util.Optional;
 import io.quorate.api.Internal;
 import io.quorate.auth.TxnSecret;
 import io.quorate.client.Authorization;
@@ -17,8 +14,10 @@ import io.quorate.client.call.RangeScan;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.OracleState;
+import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.CommitRequests.Head;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RequestKind;
@@ -32,6 +31,7 @@ import io.quorate.proto.Response;
 import io.quorate.proto.RollbackRequest;
 import io.quorate.proto.TxnHeartbeatRequest;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;

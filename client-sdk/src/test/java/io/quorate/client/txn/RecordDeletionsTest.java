@@ -14,15 +14,17 @@ import org.junit.jupiter.api.Test;
 class RecordDeletionsTest {
   private final List<Integer> sent = new ArrayList<>();
   private final Deque<CompletableFuture<Void>> pauses = new ArrayDeque<>();
-  private final RecordDeletions records = new RecordDeletions(batch -> sent.add(batch.size()), _ -> {
-    pauses.add(new CompletableFuture<>());
-    return pauses.getLast();
-  });
+  private final RecordDeletions records =
+      new RecordDeletions(batch -> sent.add(batch.size()), _ -> {
+        pauses.add(new CompletableFuture<>());
+        return pauses.getLast();
+      });
 
   private void add(long region, int count) {
     for (int i = 0; i < count; i++) {
       records.add(
-          new RegionId(region), new TransactionId(Bytes.fromHex("01".repeat(16)), 1, Bytes.utf8("k")));
+          new RegionId(region),
+          new TransactionId(Bytes.fromHex("01".repeat(16)), 1, Bytes.utf8("k")));
     }
   }
 

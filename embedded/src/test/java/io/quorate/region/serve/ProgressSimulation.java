@@ -119,6 +119,30 @@ class ProgressSimulation {
     assertThat(beside.done).isGreaterThan(alone.done * 8 / 10);
   }
 
+  @Seeds(2)
+  void additionsBesideALogWaitOnlyForOtherKindsOfRequests(long seed) {
+    Run logs = new Run(seed);
+    logs.addEntries(/* counted= */ false);
+    logs.requireProgress(SECOND, BOUND);
+    Run run = new Run(seed);
+    run.addEntries(/* counted= */ true);
+    run.requireProgress(SECOND, BOUND);
+    long alone = logs.tally("entry").done;
+    run.requireProgress(SECOND, NO_STALL);
+    assertThat(run.tally("entry").done).isGreaterThan(alone * 7 / 10);
+
+    int adders = run.actors.size();
+    run.addRequestsForTheCounter();
+    run.requireProgress(2 * BOUND, BOUND);
+
+    List<Run.Actor> others = run.actors.subList(adders, run.actors.size());
+    others.forEach(actor -> actor.client.process.die());
+    others.clear();
+    run.sim.scheduler.runFor(RECOVERY);
+    run.requireProgress(SECOND, NO_STALL);
+    assertThat(run.tally("entry").done).isGreaterThan(alone * 7 / 10);
+  }
+
   private static Tally fencedWrites(long seed, boolean standby) {
     Run run = new Run(seed);
     run.sim.oracle.slow = 0;
@@ -287,6 +311,36 @@ class ProgressSimulation {
             .thenCompose(granted -> client.put(sim.key("b/group/" + lease), lease))
             .thenCompose(joined -> client.leases.revoke(lease));
       });
+    }
+
+    void addEntries(boolean counted) {
+      for (int i = 0; i < 8; i++) {
+        Bytes own = sim.key("b/orders/" + i);
+        add(
+            "entry",
+            client -> transact(client, tx -> {
+              tx.put(own, Bytes.EMPTY);
+              tx.append(sim.key("c/log/"), own);
+              if (counted) {
+                tx.add(sim.key("a/count"), 1);
+              }
+              return CompletableFuture.allOf();
+            }));
+      }
+    }
+
+    void addRequestsForTheCounter() {
+      Bytes counter = sim.key("a/count");
+      Txn reset = new Txn(List.of(), List.of(TxnOp.put(counter, Bytes.utf8("0"))), List.of());
+      add("get of the counter", client -> client.exists(counter));
+      add("put of the counter", client -> inOneRegion(client, reset));
+      add(
+          "function that reads the counter",
+          client -> transact(
+              client,
+              tx -> tx.get(counter)
+                  .thenAccept(
+                      found -> tx.put(sim.key("b/total"), Bytes.utf8("" + balance(found))))));
     }
 
     void addLeader() {

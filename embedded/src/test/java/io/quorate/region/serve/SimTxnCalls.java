@@ -1,6 +1,5 @@
 package io.quorate.region.serve;
 
-import io.quorate.client.txn.LockMode;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
@@ -19,6 +18,7 @@ import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.KeyLockedException;
 import io.quorate.client.txn.KeyWrite;
+import io.quorate.client.txn.LockMode;
 import io.quorate.client.txn.LockRequests;
 import io.quorate.client.txn.LockRequests.Wait;
 import io.quorate.client.txn.LockResolver;
@@ -287,7 +287,12 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
       TxnMutation.Builder mutation = TxnMutation.newBuilder()
           .setKey(write.key().toByteString())
           .setSub(write.sub())
-          .setBlind(write.blind());
+          .setBlind(write.blind())
+          .setShared(write.shared());
+      if (write.evaluated() instanceof TxnOp.Update update) {
+        body.addMutations(mutation.setUpdate(update.change().message()));
+        continue;
+      }
       Bytes value = write.value();
       body.addMutations(
           value == null
@@ -460,7 +465,8 @@ final class SimTxnCalls implements CommitRequests, LockRequests, LockConflicts {
         .setPatienceMs((int) wait.maxWaitMillis())
         .setSince(wait.since())
         .setTxnId(wait.self().toByteString())
-        .setWrites(wait.mode() != LockMode.READ).setShares(wait.mode() == LockMode.SHARED_UPDATE);
+        .setWrites(wait.mode() != LockMode.READ)
+        .setShares(wait.mode() == LockMode.SHARED_UPDATE);
     return wire.request(
             wait.range().start(), wait.range(), true, Request.newBuilder().setLockWait(body))
         .thenApply(SimTxnCalls::waited);

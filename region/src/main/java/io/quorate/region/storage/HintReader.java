@@ -1,6 +1,5 @@
 package io.quorate.region.storage;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.region.storage.format.Head;
@@ -8,6 +7,7 @@ import io.quorate.region.storage.format.HeadHints;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Reads the {@link HeadHints} of a leader. Thread-safe.
@@ -38,7 +38,7 @@ public final class HintReader {
     return keys >= store.layout().hintedPuts()
         && store.database().hasVersionsInPlace()
         && region.descriptor().peers().size() > 1
- && paused.getAndUpdate(left -> Math.max(0, left - 1)) == 0;
+        && paused.getAndUpdate(left -> Math.max(0, left - 1)) == 0;
   }
 
   /** Blocks on disk I/O. */

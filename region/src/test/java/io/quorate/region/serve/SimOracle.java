@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.model.Protocol;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleException;
@@ -142,6 +143,11 @@ final class SimOracle {
     @Override
     public OracleState newestKnown() {
       return memory.newest();
+    }
+
+    @Override
+    public long featureLevel() {
+      return Protocol.FEATURE_LEVEL_MAX;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.store.background;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
@@ -7,15 +8,20 @@ import io.quorate.region.split.SplitLimits;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
-/** Derives from PD's list of stores what the limits of splits depend on. Pure. */
-final class ClusterSize {
+/**
+ * Derives from PD's list of stores what the limits of splits depend on. Pure.
+ *
+ * @hidden
+ */
+@Internal
+public final class ClusterSize {
   /** A store that PD has not heard from for this long takes no load. */
   private static final long MAX_SILENCE_MILLIS = 10_000;
 
   private ClusterSize() {}
 
   /** Returns whether every store that can take regions is meant to hold all of them. */
-  static boolean isFullyReplicated(ListStoresResponse cluster) {
+  public static boolean isFullyReplicated(ListStoresResponse cluster) {
     long stores = live(cluster)
         .map(store -> store.getStore().getState())
         .filter(state -> state != StoreState.DRAINING && state != StoreState.RETIRED)

@@ -11,6 +11,7 @@ import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.NewRegionIds;
+import io.quorate.proto.StoreStats;
 import io.quorate.region.command.Split;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
@@ -84,6 +85,9 @@ public final class SplitLoop implements AutoCloseable {
 
   private final BusyRegions busyRegions;
 
+  /** Does not depend on the stores, so that it is already reported when a further one joins. */
+  private volatile boolean splitsDue;
+
   // Confined to the thread.
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private final Map<RegionId, Long> postponedUntil = new HashMap<>();
@@ -122,20 +126,28 @@ public final class SplitLoop implements AutoCloseable {
         large.add(region);
       }
     }
-    if (!large.isEmpty()) {
-      SplitLimits limits = config.limits();
-      if (limits.maxBytes() == limits.bytes()) {
-        splitDue(large, limits, 0);
-      } else {
-        await(placement.stores(), "statistics of the stores")
-            .ifPresent(cluster -> splitDue(
-                large,
-                ClusterSize.isFullyReplicated(cluster)
-                    ? limits.whileFullyReplicated(ClusterSize.safeRegionBytes(cluster))
-                    : limits,
-                regionsPerStore(cluster, led)));
-      }
+    SplitLimits limits = config.limits();
+    if (large.isEmpty() || limits.maxBytes() == limits.bytes()) {
+      splitsDue = !large.isEmpty();
+      splitDue(large, limits, 0);
+      return;
     }
+    await(placement.stores(), "statistics of the stores").ifPresent(cluster -> {
+      double regionsPerStore = regionsPerStore(cluster, led);
+      splitsDue =
+          large.stream().anyMatch(region -> isTooLarge(region, limits.grownFor(regionsPerStore)));
+      splitDue(
+          large,
+          ClusterSize.isFullyReplicated(cluster)
+              ? limits.whileFullyReplicated(ClusterSize.safeRegionBytes(cluster))
+              : limits,
+          regionsPerStore);
+    });
+  }
+
+  /** Thread-safe. */
+  public void addTo(StoreStats.Builder stats) {
+    stats.setSplitsDue(splitsDue);
   }
 
   private boolean mayBeDivisible(RegionHost region) {
