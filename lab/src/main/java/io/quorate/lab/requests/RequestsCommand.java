@@ -7,7 +7,7 @@ import io.quorate.bench.load.KeyRequests;
 import io.quorate.bench.ycsb.AsyncStore;
 import io.quorate.bench.ycsb.EtcdStore;
 import io.quorate.bench.ycsb.YcsbBinding;
-import io.quorate.client.ClientConfig;
+import io.quorate.cli.option.ConnectionOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.SplitKeys;
 import io.quorate.lab.requests.Row.Client;
@@ -41,15 +41,13 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 public final class RequestsCommand implements Callable<Integer> {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration BEFORE_WINDOW = Duration.ofSeconds(1);
   private static final Duration QUIET = Duration.ofSeconds(5);
   private static final Duration BALANCE_TIMEOUT = Duration.ofMinutes(3);
   private static final int USUAL_IN_FLIGHT = 64;
 
-  @Option(names = "--quorate", required = true, split = ",", description = "Its client addresses.")
-  private List<String> quorate = List.of();
+  @Mixin
+  private ConnectionOptions cluster = new ConnectionOptions();
 
   @Option(names = "--etcd", required = true, split = ",", description = "Its client addresses.")
   private List<String> etcd = List.of();
@@ -95,10 +93,9 @@ public final class RequestsCommand implements Callable<Integer> {
     PrintStream out = System.out;
     // RheaKV's libraries print to standard output, which is reserved for the table.
     System.setOut(System.err);
-    try (QuorateClient sdk = QuorateClient.open(
-            ClientConfig.of(String.join(",", quorate)).withTimeouts(TIMEOUT, ATTEMPT_TIMEOUT));
-        EtcdStore gateway = new EtcdStore(quorate, TIMEOUT);
-        EtcdStore peer = new EtcdStore(etcd, TIMEOUT);
+    try (QuorateClient sdk = cluster.open();
+        EtcdStore gateway = new EtcdStore(List.of(cluster.pd().split(",", -1)), cluster.timeout());
+        EtcdStore peer = new EtcdStore(etcd, cluster.timeout());
         AsyncStore rhea = connectRheakv()) {
       RandomKeys keys = new RandomKeys(data);
       fill(new AsyncStore.Sdk(sdk));
