@@ -248,8 +248,8 @@ public final class RegionCommand implements Runnable {
     output.print(json, out -> {
       table.printChecks(out, reported.regions());
       if (!reported.silent().isEmpty()) {
-        out.println(
-            "no result within " + cluster.timeout().toSeconds() + " s: " + reported.silent());
+        out.println("no result within " + cluster.timeout().toSeconds() + " s: " + reported.silent()
+            + "; a large region needs a longer --timeout");
       }
     });
     return reported.passed() ? ExitCode.OK : ExitCode.NO;
