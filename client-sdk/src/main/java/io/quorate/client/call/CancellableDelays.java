@@ -19,11 +19,18 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class CancellableDelays {
   /** Most delays are cancelled, and a stack trace for each would cost more than its timer. */
   private static final class Delay extends CompletableFuture<Void> {
-    private static final CancellationException CANCELLED = new CancellationException();
-
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-      return completeExceptionally(CANCELLED) || isCancelled();
+      return completeExceptionally(new DelayCancelledException()) || isCancelled();
+    }
+  }
+
+  private static final class DelayCancelledException extends CancellationException {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
     }
   }
 
