@@ -10,7 +10,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <quorate.version>0.9.0</quorate.version>
+    <quorate.version>0.10.0</quorate.version>
   </properties>
 
   <dependencies>

@@ -9,7 +9,7 @@
 
   <groupId>io.quorate.peers</groupId>
   <artifactId>peers</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <packaging>pom</packaging>
   <name>Quorate peers</name>
   <description>Servers and clients of the systems that Quorate is compared with.</description>

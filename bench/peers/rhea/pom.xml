@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.quorate.peers</groupId>
     <artifactId>peers</artifactId>
-    <version>0.9.0</version>
+    <version>0.10.0</version>
   </parent>
   <artifactId>peers-rhea</artifactId>
   <name>Peers: RheaKV</name>

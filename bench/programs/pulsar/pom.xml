@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.quorate.programs</groupId>
   <artifactId>programs-pulsar</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <name>Programs: Pulsar's metadata store</name>
 
   <properties>

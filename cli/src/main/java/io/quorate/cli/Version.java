@@ -5,7 +5,7 @@ import picocli.CommandLine.IVersionProvider;
 
 /** The version of this build, which its jar names. Stateless. */
 final class Version implements IVersionProvider {
-  private static final String UNPACKAGED = "0.9.0";
+  private static final String UNPACKAGED = "0.10.0";
 
   @Override
   public String[] getVersion() {
