@@ -16,6 +16,7 @@ import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.column.VersionLengths;
 import io.quorate.region.storage.dedupe.DedupeStore;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -50,6 +51,10 @@ public final class RegionChecksum implements AutoCloseable {
   private final Snapshot snapshot;
   private long sum;
   private long count;
+  private @Nullable RegionCounters scanned;
+
+  /** The last version at or below the revision. It hides the older ones of its key. */
+  private byte @Nullable [] shown;
 
   /**
    * Result of the computation.
@@ -94,15 +99,15 @@ public final class RegionChecksum implements AutoCloseable {
     }
   }
 
-  /** Compares the replica's counters, if it has any, with a scan. Describes a difference. */
+  /**
+   * Compares the replica's counters, if it has any, with what {@link #run} has counted. Describes a
+   * difference.
+   */
   public Optional<String> wrongCounters() {
-    return counters.flatMap(kept -> {
-      RegionCounters scanned = SizeScan.count(
-          VersionLengths.of(VersionCursor.pinned(store.database(), range, snapshot)), () -> {});
-      return scanned.equals(kept)
-          ? Optional.empty()
-          : Optional.of("kept " + kept + ", scanned " + scanned);
-    });
+    RegionCounters found = Objects.requireNonNull(scanned, "the range has not been scanned");
+    return counters
+        .filter(kept -> !kept.equals(found))
+        .map(kept -> "kept " + kept + ", scanned " + found);
   }
 
   /** Scans the whole range and returns the checksum. */
@@ -132,25 +137,26 @@ public final class RegionChecksum implements AutoCloseable {
     return new Sum(index, revision, sum, count);
   }
 
+  /** Counts in the same scan, since each one reads all values. */
   private void sumVersions() {
-    try (VersionCursor versions = VersionCursor.pinned(store.database(), range, snapshot)) {
-      byte @Nullable [] shown = null;
-      for (versions.start(); versions.isValid(); versions.next()) {
-        byte[] place = versions.place();
-        boolean below = VersionKey.revision(place) <= revision;
-        if (below) {
-          boolean hidden = shown != null && VersionKey.sameKey(shown, place);
-          shown = place;
-          if (hidden || VersionKey.isTombstone(place)) {
-            continue;
-          }
-        }
-        add(hash(place, versions.version(true)));
-        count++;
-        if (full && VersionKey.revision(place) > retryHorizon()) {
-          add(VersionRecord.idempotencyHash(versions.recordStart()));
-        }
+    shown = null;
+    VersionCursor versions = VersionCursor.pinned(store.database(), range, snapshot);
+    scanned = SizeScan.count(VersionLengths.of(versions), () -> sumVersion(versions));
+  }
+
+  private void sumVersion(VersionCursor version) {
+    byte[] place = version.place();
+    if (VersionKey.revision(place) <= revision) {
+      boolean hidden = shown != null && VersionKey.sameKey(shown, place);
+      shown = place;
+      if (hidden || VersionKey.isTombstone(place)) {
+        return;
       }
+    }
+    add(hash(place, version.version(true)));
+    count++;
+    if (full && VersionKey.revision(place) > retryHorizon()) {
+      add(VersionRecord.idempotencyHash(version.recordStart()));
     }
   }
 

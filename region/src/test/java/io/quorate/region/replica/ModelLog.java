@@ -159,6 +159,7 @@ final class ModelLog {
         .as("EqualsTheReference: %s", name)
         .isEqualTo(states.get(replica.appliedIndex()));
     try (RegionChecksum scan = replica.sum(0, 0)) {
+      scan.run();
       assertThat(scan.wronglyIndexedKeys()).as("HeadsAreExact: %s", name).isEmpty();
       assertThat(scan.wrongCounters()).as("CountersAreExact: %s", name).isEmpty();
     }

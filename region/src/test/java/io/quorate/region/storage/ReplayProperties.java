@@ -317,9 +317,10 @@ final class ReplayProperties {
 
   private static long checksum(RegionStore region) {
     try (RegionChecksum checksum = region.sum(1, 0)) {
+      long sum = checksum.run().sum();
       assertThat(checksum.wronglyIndexedKeys()).isEmpty();
       assertThat(checksum.wrongCounters()).isEmpty();
-      return checksum.run().sum();
+      return sum;
     }
   }
 
