@@ -31,6 +31,12 @@ final class CarelessOperator {
   private final Map<String, List<CommandLine>> lines = new TreeMap<>();
   private final List<String> steps;
 
+  /**
+   * By address: copies that were started beside their original. They look at the cluster in the
+   * next second, and the original may go on or stop before.
+   */
+  private final Map<String, CommandLine> launching = new TreeMap<>();
+
   CarelessOperator(long seed, boolean oldRules) {
     random = new Random(new SplittableRandom(seed).nextLong());
     cluster = new SimCluster(oldRules, random);
@@ -73,6 +79,8 @@ final class CarelessOperator {
   private void pause(int seconds) {
     steps.add("wait " + seconds);
     for (int i = 0; i < seconds; i++) {
+      launching.forEach(this::run);
+      launching.clear();
       cluster.tick();
     }
   }
@@ -113,6 +121,7 @@ final class CarelessOperator {
   }
 
   private void kill(String address) {
+    launching.remove(address);
     cluster.running().stream()
         .filter(server -> server.address().equals(address))
         .findFirst()
@@ -128,15 +137,17 @@ final class CarelessOperator {
 
   private void start(String address, CommandLine line) {
     kill(address);
+    if (originals(disk(address)).findAny().isPresent()) {
+      launching.put(address, line);
+    } else {
+      run(address, line);
+    }
+  }
+
+  private void run(String address, CommandLine line) {
     if (isRecognizable(disk(address))) {
-      boolean besideOriginal = originals(disk(address)).findAny().isPresent();
       linesOf(address).add(line);
       cluster.start(line, disk(address));
-      if (besideOriginal) {
-        // If the original went on and stopped before their comparison, this would be an outdated
-        // copy that nobody can recognize.
-        pause(1);
-      }
     }
   }
 
