@@ -60,7 +60,7 @@
     <jackson3.version>3.3.1</jackson3.version>
     <kafka.version>4.4.0</kafka.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <jmh.version>1.37</jmh.version>
     <ycsb.version>0.17.0</ycsb.version>
     <errorprone.version>2.54.0</errorprone.version>
