@@ -19,8 +19,9 @@ public final class ChecksumProposer {
 
   /** A comparison of all replicas, proposed by the leader in this term. */
   private record Comparison(long revision, long term, CompletableFuture<RegionChecksum.Sum> sum) {
+    /** PD raises the revision of a repeated request whenever the history is compacted. */
     boolean isInProgress(long requested, long now) {
-      return revision == requested && term == now && !sum.isDone();
+      return revision <= requested && term == now && !sum.isDone();
     }
   }
 

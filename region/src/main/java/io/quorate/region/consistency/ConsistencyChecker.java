@@ -11,7 +11,10 @@ import io.quorate.region.storage.RegionChecksum;
 import io.quorate.region.storage.RegionStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Computes checksums of one replica's data and compares them with the leader's. Called by the apply
- * thread. Computes on the store's reader threads. Reads are thread-safe.
+ * thread. Computes on the store's threads for checks. Reads are thread-safe.
  */
 public final class ConsistencyChecker {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyChecker.class);
@@ -51,8 +54,9 @@ public final class ConsistencyChecker {
   public record Result(long index, String failure) {}
 
   private final RegionStore store;
-  private final Executor readers;
+  private final Executor threads;
   private final Consumer<String> onCorruption;
+  private final Set<RegionChecksum> running = ConcurrentHashMap.newKeySet();
 
   // Only the newest checksum is kept. A comparison that arrives after the next request is too late.
   @GuardedBy("this")
@@ -83,9 +87,9 @@ public final class ConsistencyChecker {
   @GuardedBy("this")
   private boolean indexWasWrong;
 
-  public ConsistencyChecker(RegionStore store, Executor readers, Consumer<String> onCorruption) {
+  public ConsistencyChecker(RegionStore store, Executor threads, Consumer<String> onCorruption) {
     this.store = store;
-    this.readers = readers;
+    this.threads = threads;
     this.onCorruption = onCorruption;
   }
 
@@ -115,12 +119,14 @@ public final class ConsistencyChecker {
           LogException.Kind.REFUSED, "the region was merged into its left neighbour"));
       return;
     }
+    running.add(inProgress);
     try {
-      readers.execute(() -> run(index, inProgress, result));
+      threads.execute(() -> run(index, inProgress, result));
     } catch (RejectedExecutionException e) {
+      running.remove(inProgress);
       inProgress.close();
       result.completeExceptionally(new LogException(
-          LogException.Kind.BUSY, "no reader thread is available to compute the checksum"));
+          LogException.Kind.BUSY, "no thread is available to compute the checksum"));
     }
   }
 
@@ -135,13 +141,23 @@ public final class ConsistencyChecker {
       }
       recordFaults(unindexed, miscounted);
       result.complete(computed);
+    } catch (CancellationException e) {
+      result.completeExceptionally(
+          new LogException(LogException.Kind.REFUSED, "the replica has stopped"));
     } catch (RuntimeException e) {
       // Catch all exceptions: without a checksum there is no comparison.
       LOG.error(
           "consistency check failed: region={} index={}", store.descriptor().id(), index, e);
       report(new Result(index, "replica data cannot be read: " + e.getMessage()));
       result.completeExceptionally(new LogException(LogException.Kind.REFUSED, String.valueOf(e)));
+    } finally {
+      running.remove(inProgress);
     }
+  }
+
+  /** Ends the computations, which can take minutes, without a result. Thread-safe. */
+  public void cancel() {
+    running.forEach(RegionChecksum::cancel);
   }
 
   private synchronized void recordFaults(List<Bytes> unindexed, Optional<String> miscounted) {

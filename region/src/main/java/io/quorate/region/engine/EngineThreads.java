@@ -25,6 +25,7 @@ final class EngineThreads {
   private final MailboxPool regions;
   private final ThreadPoolExecutor readers;
   private final ThreadPoolExecutor scans;
+  private final ThreadPoolExecutor checks;
   private final ThreadPoolExecutor merges;
   private final ThreadPoolExecutor watches;
   private final TaskScheduler ticks;
@@ -33,20 +34,10 @@ final class EngineThreads {
   EngineThreads(StoreEngineConfig config, MeterRegistry metrics) {
     // Each mailbox is in this queue at most once, so the number of regions limits its size.
     this.regions = new MailboxPool("region-", config.regionThreads());
-    this.readers = new ThreadPoolExecutor(
-        config.readerThreads(),
-        config.readerThreads(),
-        0,
-        TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(config.maxQueuedReads()),
-        DaemonThreads.numbered("region-reader"));
-    this.scans = new ThreadPoolExecutor(
-        Math.max(1, config.readerThreads() / 2),
-        Math.max(1, config.readerThreads() / 2),
-        0,
-        TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(config.maxQueuedReads()),
-        DaemonThreads.numbered("region-scan"));
+    int fewer = Math.max(1, config.readerThreads() / 2);
+    this.readers = readPool("region-reader", config.readerThreads(), config);
+    this.scans = readPool("region-scan", fewer, config);
+    this.checks = readPool("region-check", fewer, config);
     // The submitters limit the number of tasks.
     this.merges = new ThreadPoolExecutor(
         1,
@@ -78,6 +69,16 @@ final class EngineThreads {
         .register(metrics);
   }
 
+  private static ThreadPoolExecutor readPool(String name, int threads, StoreEngineConfig config) {
+    return new ThreadPoolExecutor(
+        threads,
+        threads,
+        0,
+        TimeUnit.SECONDS,
+        new ArrayBlockingQueue<>(config.maxQueuedReads()),
+        DaemonThreads.numbered(name));
+  }
+
   Executor regions() {
     return regions;
   }
@@ -92,6 +93,13 @@ final class EngineThreads {
    */
   Executor scans() {
     return scans;
+  }
+
+  /**
+   * Returns the threads that compute checksums. A task can take minutes, so no read shares them.
+   */
+  Executor checks() {
+    return checks;
   }
 
   Executor merges() {
@@ -121,6 +129,7 @@ final class EngineThreads {
     stop(watches);
     stop(readers);
     stop(scans);
+    stop(checks);
     try {
       ended(regions.close(Duration.ofSeconds(CLOSE_WAIT_SECONDS)), regions);
     } catch (InterruptedException e) {

@@ -132,7 +132,7 @@ public final class StoreEngine implements AutoCloseable {
         database,
         raft,
         store,
-        new RegionStateMachine.Parts(splits, new MergeCallbacks(), threads.readers(), watchFactory),
+        new RegionStateMachine.Parts(splits, new MergeCallbacks(), threads.checks(), watchFactory),
         background,
         new LifecycleCallbacks(),
         this);

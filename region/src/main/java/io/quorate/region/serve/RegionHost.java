@@ -439,6 +439,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     post(this::loseLeadership);
     post(() -> watches().onLeadershipLost(/* stopped= */ true));
     post(paths::abandon);
+    machine.consistencyChecker().cancel();
     mailbox.close();
     pending.close();
   }

@@ -78,25 +78,25 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
    *
    * @param splitListener receives the regions that a split creates
    * @param mergeListener notified of frozen and merged regions
-   * @param readers threads that scan the data for checksums; may reject tasks
+   * @param checks threads that scan the data for checksums; may reject tasks
    * @param watchFactory creates the watch hub, with resources that all regions of the store share
    */
   public record Parts(
       SplitListener splitListener,
       MergeListener mergeListener,
-      Executor readers,
+      Executor checks,
       WatchFactory watchFactory) {
     /** Dependencies without merges and watches. */
-    public Parts(SplitListener splitListener, Executor readers) {
-      this(splitListener, MergeListener.NONE, readers);
+    public Parts(SplitListener splitListener, Executor checks) {
+      this(splitListener, MergeListener.NONE, checks);
     }
 
     /** Dependencies without watches, for tests. */
-    public Parts(SplitListener splitListener, MergeListener mergeListener, Executor readers) {
+    public Parts(SplitListener splitListener, MergeListener mergeListener, Executor checks) {
       this(
           splitListener,
           mergeListener,
-          readers,
+          checks,
           new WatchFactory(WatchLimits.defaults(), new SimpleMeterRegistry()));
     }
   }
@@ -106,7 +106,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     this.splitListener = parts.splitListener();
     this.mergeListener = parts.mergeListener();
 
-    this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::onCorruption);
+    this.consistencyChecker = new ConsistencyChecker(store, parts.checks(), this::onCorruption);
     this.watchers = parts.watchFactory().hub(store, reason -> onFailure(reason));
     this.applier = new EntryApplier(store, store.applyBytes(), applyListener());
   }

@@ -18,6 +18,7 @@ import io.quorate.region.storage.dedupe.DedupeStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class RegionChecksum implements AutoCloseable {
   private final Snapshot snapshot;
   private long sum;
   private long count;
+  private volatile boolean cancelled;
   private @Nullable RegionCounters scanned;
 
   /** The last version at or below the revision. It hides the older ones of its key. */
@@ -93,7 +95,7 @@ public final class RegionChecksum implements AutoCloseable {
     try {
       return store.database().heads() == null
           ? List.of()
-          : HeadCheck.mismatches(store.database(), range, snapshot, indexed);
+          : HeadCheck.mismatches(store.database(), range, snapshot, indexed, this::checkCancelled);
     } catch (RocksDBException e) {
       throw store.database().readFailed("checking the index of newest versions", e);
     }
@@ -145,6 +147,7 @@ public final class RegionChecksum implements AutoCloseable {
   }
 
   private void sumVersion(VersionCursor version) {
+    checkCancelled();
     byte[] place = version.place();
     if (VersionKey.revision(place) <= revision) {
       boolean hidden = shown != null && VersionKey.sameKey(shown, place);
@@ -231,6 +234,17 @@ public final class RegionChecksum implements AutoCloseable {
         + 31
             * (version.createRevision()
                 + 31 * (version.version() + 31 * (version.lease() + version.ttlMillis())));
+  }
+
+  /** Makes the scans end with a {@link CancellationException}. Thread-safe. */
+  public void cancel() {
+    cancelled = true;
+  }
+
+  private void checkCancelled() {
+    if (cancelled) {
+      throw new CancellationException();
+    }
   }
 
   @Override

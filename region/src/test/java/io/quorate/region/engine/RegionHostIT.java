@@ -36,7 +36,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -246,12 +246,12 @@ class RegionHostIT {
   }
 
   @Test
-  void concurrentCheckRequestsShareOneCheck() throws Exception {
+  void concurrentCheckRequestsShareOneCheckAlsoAfterACompaction() throws Exception {
     try (RegionCluster cluster = cluster()) {
       cluster.send(LOW, put("a", "v"));
       RegionHost leader = cluster.leader(LOW);
       List<CompletableFuture<RegionChecksum.Sum>> pending =
-          Stream.generate(() -> leader.check(0)).limit(5).toList();
+          LongStream.of(0, 0, 0, 1, 1).mapToObj(leader::check).toList();
       RegionChecksum.Sum first = pending.get(0).get(60, TimeUnit.SECONDS);
       for (CompletableFuture<RegionChecksum.Sum> again : pending) {
         assertThat(again.get(60, TimeUnit.SECONDS)).isEqualTo(first);

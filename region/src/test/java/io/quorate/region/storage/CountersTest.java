@@ -16,6 +16,7 @@ import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.consistency.ConsistencyChecker;
 import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -242,6 +243,20 @@ class CountersTest {
     assertThat(region.counters()).isEmpty();
     assertThat(count()).isEqualTo(10);
     assertThat(check(2)).isEmpty();
+  }
+
+  @Test
+  void aCancelledCheckReadsNothingAndReportsNoFault() {
+    put(region, 0, 10);
+    List<Runnable> queued = new ArrayList<>();
+    ConsistencyChecker checker = new ConsistencyChecker(region, queued::add, reason -> {});
+    checker.compute(1, new ComputeChecksum(0));
+    checker.verify(new VerifyChecksum(1, 0, 0));
+
+    checker.cancel();
+    queued.getFirst().run();
+
+    assertThat(checker.result()).isEmpty();
   }
 
   private String check(long index) {

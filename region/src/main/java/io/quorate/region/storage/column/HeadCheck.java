@@ -28,9 +28,14 @@ public final class HeadCheck {
    * Returns the first keys of the range whose heads differ from their newest versions.
    *
    * @param complete whether every live key must have a head
+   * @param afterKey may end the check by an exception
    */
   public static List<Bytes> mismatches(
-      StoreDatabase database, KeyRange range, Snapshot snapshot, boolean complete)
+      StoreDatabase database,
+      KeyRange range,
+      Snapshot snapshot,
+      boolean complete,
+      Runnable afterKey)
       throws RocksDBException {
     RegionColumnRanges.FamilySlice slice = HeadIndex.slice(range);
     try (Slice upper = new Slice(slice.upper().unsafeArray());
@@ -63,6 +68,7 @@ public final class HeadCheck {
         if (!matches(heads, keys, complete) && found.size() < MAX_KEYS) {
           found.add(key.get());
         }
+        afterKey.run();
       }
       return found;
     }
