@@ -498,7 +498,8 @@ class ConsolePageIT {
       awaitRecorded(growing, 1);
       try (Page page = chromium.open(own.url() + "#/overview")) {
         assertThat(page.locator(".per-store > p"))
-            .containsText(Pattern.compile("store 2 \\(server-2\\) joined.*store 2 \\(server-2\\) left"));
+            .containsText(
+                Pattern.compile("store 2 \\(server-2\\) joined.*store 2 \\(server-2\\) left"));
         assertThat(page.locator(".per-store figure").first().locator("path.mark"))
             .hasCount(2);
       }
