@@ -246,7 +246,7 @@ class CountersTest {
   }
 
   @Test
-  void aCancelledCheckReadsNothingAndReportsNoFault() {
+  void aCancelledCheckReportsNoResult() {
     put(region, 0, 10);
     List<Runnable> queued = new ArrayList<>();
     ConsistencyChecker checker = new ConsistencyChecker(region, queued::add, reason -> {});
