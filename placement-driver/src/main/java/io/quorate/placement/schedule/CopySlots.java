@@ -12,13 +12,18 @@ import io.quorate.placement.registry.RegionInfo;
  */
 public record CopySlots(int send, int receive, int sendRepair, int receiveRepair) {
   private static final int PER_STORE = 4;
-  private static final long BYTES_PER_SLOT = 64L << 20;
+
+  /** The default split size. Each move has pauses, which the copies of other such regions fill. */
+  private static final long BYTES_PER_SLOT = 96L << 20;
 
   /** A sender with clients works half of the time, so a receiver keeps up with two of them. */
   private static final int MAX_RECEIVING = PER_STORE / 2;
 
   /** A smaller region is copied long before the heartbeat that would free its slot. */
   private static final long MIN_BYTES = 4L << 20;
+
+  /** Well below the size of the parts of a region that has split with the default limits. */
+  private static final long QUICK_BYTES = 32L << 20;
 
   static final CopySlots IDLE = all(PER_STORE);
   static final CopySlots UNLIMITED = all(Integer.MAX_VALUE);
@@ -34,6 +39,11 @@ public record CopySlots(int send, int receive, int sendRepair, int receiveRepair
       return region.uncounted() ? 1 : 0;
     }
     return (int) Math.min(PER_STORE, 1 + (bytes - 1) / BYTES_PER_SLOT);
+  }
+
+  /** Returns whether a move of the region is mostly its changes of members, and not its copy. */
+  static boolean isQuick(RegionInfo region) {
+    return region.approximateBytes() < QUICK_BYTES;
   }
 
   boolean maySend(Operator.Kind kind) {

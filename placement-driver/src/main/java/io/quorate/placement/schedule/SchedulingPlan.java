@@ -118,7 +118,9 @@ final class SchedulingPlan {
   /** Returns whether the region's leader can copy it to the store now. */
   boolean hasSlots(Operator.Kind kind, RegionInfo region, int to) {
     int from = leader(region);
-    if (kind != Operator.Kind.REPLICA && waitsForSaturatedStore(region)) {
+    if (kind != Operator.Kind.REPLICA
+        && CopySlots.isQuick(region)
+        && waitsForSaturatedStore(region)) {
       return false;
     }
     return CopySlots.neededBy(region) == 0
@@ -129,7 +131,8 @@ final class SchedulingPlan {
 
   /**
    * A move costs each store of its region a change of members, and often an election, however small
-   * the region is. So a saturated store takes part in one move at a time, except for repairs.
+   * the region is. So quick moves of a saturated store take turns, except for repairs. Long ones
+   * must not, since their copies alone can saturate a store.
    */
   private boolean waitsForSaturatedStore(RegionInfo region) {
     return region.descriptor().peers().stream().map(Peer::store).anyMatch(store -> {

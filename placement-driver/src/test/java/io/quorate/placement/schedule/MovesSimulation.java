@@ -145,6 +145,32 @@ class MovesSimulation {
   }
 
   @Test
+  void smallRegionsLeaveSaturatedStoresOneAtATime() {
+    createSaturated(10 * MIB);
+
+    runUntilRest();
+
+    assertThat(mostDownloads).isEqualTo(1);
+  }
+
+  @Test
+  void partsOfASplitTakeAllSlotsAlthoughTheirCopiesSaturateTheStores() {
+    createSaturated(75 * MIB);
+
+    runUntilRest();
+
+    assertThat(mostDownloads).isEqualTo(4);
+  }
+
+  private void createSaturated(long regionBytes) {
+    bandwidth = 8 * MIB;
+    create(4, 3, 17, () -> regionBytes);
+    for (int store = 1; store <= 3; store++) {
+      cluster.saturation(store, new Saturation(0, 0.9, 0));
+    }
+  }
+
+  @Test
   void repairWaitsNeitherForBalanceNorForADrain() {
     create(5, 3, 12, () -> 800 * MIB);
     step();
