@@ -11,7 +11,6 @@ import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.Session;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.placement.BarrierKeeper;
-import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
@@ -47,6 +46,9 @@ public final class MigrationLoop {
   private static final long SETTLE_NANOS = Duration.ofMinutes(1).toNanos();
   private static final long SESSION_SECONDS = 20;
 
+  /** The lock of a process that has died expires meanwhile. */
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(2 * SESSION_SECONDS);
+
   /** More keys than a migration creates itself. */
   private static final int OWN_KEYS = 1_000;
 
@@ -57,6 +59,7 @@ public final class MigrationLoop {
   private final Consumer<String> progress;
   private final AuthMigration auth;
   private final Outage outage;
+  private final MigrationLock processLock = new MigrationLock();
   private @Nullable MigrationState saved;
 
   /**
@@ -81,10 +84,10 @@ public final class MigrationLoop {
     }
   }
 
-  /** The lock of the migration has expired, or another process has it. */
+  /** The lock of the migration has expired, or was not granted in time. */
   private static final class LockLostException extends RuntimeException {
     LockLostException() {
-      super("this process lost the lock of the migration");
+      super("this process does not have the lock of the migration");
     }
   }
 
@@ -169,7 +172,8 @@ public final class MigrationLoop {
 
   private Opened attempt(QuorateClient client) throws InterruptedException {
     Session session = client.leases().session(SESSION_SECONDS).join();
-    try (Held lock = acquire(client, session)) {
+    try (Held lock =
+        processLock.acquire(client, session, LOCK_TIMEOUT).orElseThrow(LockLostException::new)) {
       Optional<KeyValue> open = client.get(MigrationKeys.OPEN).join();
       if (open.isPresent()) {
         // An earlier process may have died right after it opened the cluster.
@@ -269,13 +273,6 @@ public final class MigrationLoop {
     return new BackupException(
         "the cluster has compacted its history, and cannot take the revisions of etcd:"
             + " start another new cluster, and run migrate before its forwarding gateways");
-  }
-
-  private static Held acquire(QuorateClient client, Session session) throws InterruptedException {
-    return new FairLock(client, MigrationKeys.LOCK)
-        .acquire(session, Duration.ofSeconds(2 * SESSION_SECONDS))
-        .orElseThrow(() -> new BackupException(
-            "another process migrates into this cluster: stop it first, it can be continued here"));
   }
 
   private MigrationState state(QuorateClient client) {
