@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param region limits for each region
  * @param regionThreads number of threads for the regions' mailboxes, at least 1
  * @param readerThreads number of threads for range reads, at least 1
- * @param maxQueuedReads maximum number of range reads that wait for a thread
+ * @param maxQueuedReads maximum number of range reads that wait for a thread, and of checksums
  * @param store shared storage
  * @param tick interval at which deadlines are checked
  * @param moves limits for moving replicas
