@@ -79,6 +79,9 @@
     <!-- The launcher turns this off: a warning that a newer JDK adds must not stop a user's first start. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <errorprone.skip>false</errorprone.skip>
+    <!-- Failsafe does not read skipTests, so "mvn install -DskipTests" would run the simulations. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
          Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn.
          With a variable number of threads, the compiler reads the free memory after each method. -->
