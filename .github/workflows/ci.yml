@@ -26,4 +26,6 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: '*/target/*-reports'
+          path: |
+            */target/*-reports
+            /tmp/quorate-ci.*/checkout/*/target/*-reports
