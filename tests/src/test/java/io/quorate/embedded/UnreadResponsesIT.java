@@ -20,6 +20,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,11 +51,10 @@ class UnreadResponsesIT {
   private static final int STALLED = 8;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String HTTP_OK = "HTTP/1.1 200";
 
   private static SimpleMeterRegistry meters;
   private static EmbeddedCluster cluster;
-
-  private final double earlierRefusals = refusals();
 
   @BeforeAll
   static void start() {
@@ -111,13 +112,13 @@ class UnreadResponsesIT {
 
   /**
    * Checks that other clients are served meanwhile, and that the stalled ones lose their memory.
+   * The responses to the stalled clients must have begun, so that they hold it.
    */
-  private void othersAreServedUntilTheStalledAreDisconnected() {
+  private static void othersAreServedUntilTheStalledLoseTheirMemory() {
     ManagedChannel other = connect();
     try {
-      Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
         assertThat(KVGrpc.newBlockingStub(other).range(large()).getKvsCount()).isEqualTo(KEYS);
-        assertThat(refusals()).as("the memory was used up").isGreaterThan(earlierRefusals);
         assertThat(used("large ranges")).isLessThan(STALLED * VALUE_BYTES);
       });
     } finally {
@@ -125,19 +126,51 @@ class UnreadResponsesIT {
     }
   }
 
-  @Test
-  void clientThatDoesNotReadItsResponseIsDisconnected() {
-    ManagedChannel channel = connect();
-    for (int i = 0; i < STALLED; i++) {
-      ClientCall<RangeRequest, RangeResponse> call =
-          channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-      call.start(new ClientCall.Listener<>() {}, new Metadata());
-      // The client requests no messages, so it reads nothing.
+  /** A large range whose client requests no messages, and so reads nothing. */
+  private static final class StalledCall extends ClientCall.Listener<RangeResponse> {
+    private final ClientCall<RangeRequest, RangeResponse> call;
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    private final CompletableFuture<Status.Code> end = new CompletableFuture<>();
+
+    StalledCall(ManagedChannel channel) {
+      call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+      call.start(this, new Metadata());
       call.sendMessage(large());
       call.halfClose();
     }
+
+    /** gRPC reports the end of a call only after the client has read what had arrived. */
+    CompletableFuture<Status.Code> readToEnd() {
+      call.request(1);
+      return end;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      begun.complete(null);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      begun.complete(null);
+      end.complete(status.getCode());
+    }
+  }
+
+  @Test
+  void clientThatDoesNotReadItsResponseIsDisconnected() {
+    double earlierRefusals = refusals();
+    ManagedChannel channel = connect();
     try {
-      othersAreServedUntilTheStalledAreDisconnected();
+      List<StalledCall> stalled =
+          Stream.generate(() -> new StalledCall(channel)).limit(STALLED).toList();
+      stalled.forEach(call -> assertThat(call.begun).succeedsWithin(TIMEOUT));
+
+      othersAreServedUntilTheStalledLoseTheirMemory();
+
+      assertThat(refusals()).as("the memory was used up").isGreaterThan(earlierRefusals);
+      stalled.forEach(call ->
+          assertThat(call.readToEnd()).succeedsWithin(TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE));
     } finally {
       channel.shutdownNow();
     }
@@ -148,6 +181,7 @@ class UnreadResponsesIT {
     HostPort store = HostPort.parse(cluster.storeAddress(1));
     Socket socket = new Socket();
     socket.setReceiveBufferSize(4096);
+    socket.setSoTimeout((int) TIMEOUT.toMillis());
     socket.connect(new InetSocketAddress(store.host(), store.port()));
     socket
         .getOutputStream()
@@ -157,6 +191,10 @@ class UnreadResponsesIT {
     return socket;
   }
 
+  /**
+   * Unread JSON also fills the memory for answers. Other ranges wait for that memory first, so the
+   * store can disconnect these clients before the memory for large ranges refuses anything.
+   */
   @Test
   void httpClientThatDoesNotReadItsResponseIsDisconnected() throws Exception {
     List<Socket> stalled = new ArrayList<>();
@@ -164,11 +202,28 @@ class UnreadResponsesIT {
       for (int i = 0; i < STALLED; i++) {
         stalled.add(post("/v3/kv/range", JsonFormat.printer().print(large())));
       }
-      othersAreServedUntilTheStalledAreDisconnected();
+      for (Socket each : stalled) {
+        assertThat(each.getInputStream().readNBytes(HTTP_OK.length()))
+            .asString(StandardCharsets.US_ASCII)
+            .isEqualTo(HTTP_OK);
+      }
+
+      othersAreServedUntilTheStalledLoseTheirMemory();
+
+      assertThat(stalled).anyMatch(UnreadResponsesIT::endsEarly);
     } finally {
       for (Socket each : stalled) {
         each.close();
       }
+    }
+  }
+
+  /** Reads on, and returns whether the store has closed the connection before the last value. */
+  private static boolean endsEarly(Socket socket) {
+    try {
+      return socket.getInputStream().readNBytes(KEYS * VALUE_BYTES).length < KEYS * VALUE_BYTES;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
