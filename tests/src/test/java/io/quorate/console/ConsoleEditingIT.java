@@ -132,7 +132,8 @@ class ConsoleEditingIT {
 
   @Test
   void aLargeValueGivesASmallDialogThatBackCloses() {
-    kv.put(Bytes.utf8("large"), Bytes.utf8("line\n".repeat(70_000)));
+    // The lines are long, because a browser needs seconds for a text field with 70,000 short ones.
+    kv.put(Bytes.utf8("large"), Bytes.utf8(("word ".repeat(19) + "last\n").repeat(3_500)));
     try (Page page = open("overview")) {
       page.navigate(console.url() + "#/keys?key=large");
       click(page, "Edit …");
