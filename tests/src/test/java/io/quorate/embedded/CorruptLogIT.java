@@ -12,6 +12,7 @@ import io.quorate.model.RegionId;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.region.serve.RegionHost;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,7 @@ import org.rocksdb.RocksIterator;
 class CorruptLogIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int KEYS = 60;
+  private static final int ROUNDS_MAX = 5;
 
   private static ConditionFactory await() {
     return Awaitility.await()
@@ -61,15 +63,30 @@ class CorruptLogIT {
       Peer leader = leader(cluster);
       int leading = number(cluster, leader);
       int away = leading % 3 + 1;
-      cluster.stopStore(away);
-      for (int i = 0; i < KEYS; i++) {
-        cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("value-" + i + "-"));
-      }
-      assertThat(leader(cluster)).isEqualTo(leader);
-      corrupt(Engines.of(cluster, leading).database(), "value-30-");
+      RegionHost host = Engines.of(cluster, leading).region(region).orElseThrow();
+      // Rarely, an append that was read before the corruption is still queued, and completes the
+      // follower's log. The leader has then had no reason to read, and the follower lags again.
+      int rounds = 0;
+      do {
+        cluster.stopStore(away);
+        String prefix = "value-" + rounds + "-";
+        for (int i = 0; i < KEYS; i++) {
+          cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8(prefix + i + "-"));
+        }
+        assertThat(leader(cluster)).isEqualTo(leader);
+        long last = host.appliedIndex();
+        corrupt(Engines.of(cluster, leading).database(), prefix + "30-");
 
-      // The restarted store requests all entries that it has missed.
-      cluster.startStore(away);
+        // The restarted store requests all entries that it has missed.
+        cluster.startStore(away);
+        await()
+            .until(() -> !host.leading()
+                || Engines.of(cluster, away)
+                    .region(region)
+                    .filter(lagging -> lagging.appliedIndex() >= last)
+                    .isPresent());
+        rounds++;
+      } while (host.leading() && rounds < ROUNDS_MAX);
       await().until(() -> !leader(cluster).equals(leader));
       cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("after"));
       await().untilAsserted(() -> {

@@ -25,6 +25,8 @@ class UnreadableLogIT {
   /** More than the storage keeps in memory. */
   private static final int ENTRIES = 40;
 
+  private static final int ROUNDS_MAX = 5;
+
   @TempDir
   Path directory;
 
@@ -34,20 +36,31 @@ class UnreadableLogIT {
       cluster.create(1, EVERYWHERE);
       cluster.add(1, "n", 1);
       CounterStore leader = cluster.leader(1);
-      cluster.stop(leader.id() % 3 + 1);
-      for (int i = 0; i < ENTRIES; i++) {
-        cluster.add(1, "n", 1);
-      }
       ReplicatedLog<Long> log = leader.log(1);
-      assertThat(log.leadership().leading()).isTrue();
-      corruptAll(leader.database());
+      long follower = leader.id() % 3 + 1;
+      int rounds = 0;
+      // Rarely, an append that was read before the corruption is still queued, and completes the
+      // follower's log. The leader has then had no reason to read, and the follower lags again.
+      do {
+        cluster.stop(follower);
+        for (int i = 0; i < ENTRIES; i++) {
+          cluster.add(1, "n", 1);
+        }
+        assertThat(log.leadership().leading()).isTrue();
+        corruptAll(leader.database());
 
-      // The leader reads the entries that the follower has missed.
-      cluster.restart(leader.id() % 3 + 1, List.of(1L));
-      await().atMost(TIMEOUT).until(() -> !log.leadership().leading());
+        // The leader reads the entries that the follower has missed.
+        ReplicatedLog<Long> lagging = cluster.restart(follower, List.of(1L)).log(1);
+        await()
+            .atMost(TIMEOUT)
+            .until(
+                () -> !log.leadership().leading() || lagging.appliedIndex() >= log.appliedIndex());
+        rounds++;
+      } while (log.leadership().leading() && rounds < ROUNDS_MAX);
+      assertThat(log.leadership().leading()).isFalse();
       leader.host().stop(GROUP);
       assertThat(leader.host().runs(GROUP)).isFalse();
-      assertThat(cluster.read(1, "n")).isEqualTo(ENTRIES + 1);
+      assertThat(cluster.read(1, "n")).isEqualTo(rounds * ENTRIES + 1);
     }
   }
 
