@@ -129,7 +129,10 @@ class QuorateAutoConfigurationIT {
       assertThat(first.tryLock(30, TimeUnit.SECONDS)).isTrue();
       assertThat(first.tryLock()).as("reentrant").isTrue();
       long token = first.fencingToken();
-      assertThat(CompletableFuture.supplyAsync(first::tryLock).join()).isFalse();
+      assertThat(
+              CompletableFuture.supplyAsync(first::tryLock, Thread.ofPlatform().daemon()::start)
+                  .join())
+          .isFalse();
       assertThat(second.tryLock()).isFalse();
       assertThat(second.tryLock(100, TimeUnit.MILLISECONDS)).isFalse();
       first.unlock();

@@ -292,8 +292,8 @@ class ClientPortTest {
       StreamObserver<PutResponse> put = sendPut(socket);
       CompletableFuture<Void> stopping = new CompletableFuture<>();
       port.onStop(() -> stopping.complete(null));
-      CompletableFuture<Void> stopped =
-          CompletableFuture.runAsync(() -> port.close(TIMEOUT.multipliedBy(2)));
+      CompletableFuture<Void> stopped = CompletableFuture.runAsync(
+          () -> port.close(TIMEOUT.multipliedBy(2)), Thread.ofPlatform().daemon()::start);
       assertThat(stopping).succeedsWithin(TIMEOUT);
       Awaitility.await().atMost(TIMEOUT).until(this::refusesConnections);
       skip(Duration.ofSeconds(2));

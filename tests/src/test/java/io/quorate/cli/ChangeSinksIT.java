@@ -58,7 +58,8 @@ class ChangeSinksIT {
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
     CompletableFuture<EmbeddedCluster> starting = CompletableFuture.supplyAsync(
-        () -> EmbeddedCluster.builder().stores(1).splitKeys("m").start());
+        () -> EmbeddedCluster.builder().stores(1).splitKeys("m").start(),
+        Thread.ofPlatform().daemon()::start);
     kafka = KafkaBroker.start(directory);
     cluster = starting.join();
     client = cluster.client();

@@ -136,13 +136,14 @@ class CommandsIT {
           }
           return true;
         }))) {
-      CompletableFuture<?> held =
-          CompletableFuture.runAsync(() -> client.blocking().transact(tx -> {
+      CompletableFuture<?> held = CompletableFuture.runAsync(
+          () -> client.blocking().transact(tx -> {
             assertThat(tx.get(Bytes.utf8("d/read"))).isEmpty();
             tx.put(Bytes.utf8("b/lock"), Bytes.utf8("1"));
             tx.put(Bytes.utf8("f/lock"), Bytes.utf8("1"));
             return true;
-          }));
+          }),
+          Thread.ofPlatform().daemon()::start);
       assertThat(standing.await(60, TimeUnit.SECONDS)).isTrue();
       Ended all = quorate("locks", pd);
       assertThat(all.exitCode).as(all.toString()).isZero();

@@ -160,10 +160,12 @@ class AbandonedTransactionIT {
       }
       return true;
     })) {
-      CompletableFuture<?> held = CompletableFuture.runAsync(() -> put(holder, "held"));
+      CompletableFuture<?> held = CompletableFuture.runAsync(
+          () -> put(holder, "held"), Thread.ofPlatform().daemon()::start);
       assertThat(standing.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       QuorateClient waiter = open(TTL, step -> true);
-      CompletableFuture<?> waits = CompletableFuture.runAsync(() -> put(waiter, "waits"));
+      CompletableFuture<?> waits = CompletableFuture.runAsync(
+          () -> put(waiter, "waits"), Thread.ofPlatform().daemon()::start);
       CompletableFuture<?> done = waiter.transact(tx -> tx.get(key("a/x")).thenApply(found -> {
         tx.put(key("a/x"), key("told"));
         tx.put(key("z/x"), key("told"));

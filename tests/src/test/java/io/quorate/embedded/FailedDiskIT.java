@@ -56,7 +56,8 @@ class FailedDiskIT {
       fail(Engines.of(failed).database());
       assertThat(failed.failure()).isCompleted();
 
-      CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> cluster.stopStore(leading));
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(
+          () -> cluster.stopStore(leading), Thread.ofPlatform().daemon()::start);
       assertThat(closed).succeedsWithin(TIMEOUT.dividedBy(2));
       // etcd's clients resume their watches after this status, and give up after CANCELLED.
       assertThat(watch.failure()).hasMessage("UNAVAILABLE: etcdserver: server stopped");

@@ -123,10 +123,12 @@ class KeyOperationsIT {
         tx.put(text("a/txn"), VALUE);
         return 0;
       });
-      CompletableFuture<Void> faults = CompletableFuture.runAsync(() -> {
-        new Disturbance(cluster).split(text("ttl/7"));
-        killLeaderOf(text("ttl/9"), () -> {});
-      });
+      CompletableFuture<Void> faults = CompletableFuture.runAsync(
+          () -> {
+            new Disturbance(cluster).split(text("ttl/7"));
+            killLeaderOf(text("ttl/9"), () -> {});
+          },
+          Thread.ofPlatform().daemon()::start);
       while (!due.isEmpty()) {
         for (WatchEvent event : watch.poll(TIMEOUT).orElseThrow().events()) {
           if (event.type() == WatchEvent.Type.DELETE) {

@@ -400,18 +400,20 @@ class TransactionIT {
     kv.put(key("f/count"), key("0"));
     int each = 25;
     var all = IntStream.range(0, 4)
-        .mapToObj(thread -> CompletableFuture.runAsync(() -> {
-          for (int i = 0; i < each; i++) {
-            var _ = kv.transact(
-                tx -> {
-                  long count = balance(tx.get(key("b/count")).orElseThrow()) + 1;
-                  tx.put(key("b/count"), key(Long.toString(count)));
-                  tx.put(key("f/count"), key(Long.toString(count)));
-                  return true;
-                },
-                TIMEOUT);
-          }
-        }))
+        .mapToObj(thread -> CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < each; i++) {
+                var _ = kv.transact(
+                    tx -> {
+                      long count = balance(tx.get(key("b/count")).orElseThrow()) + 1;
+                      tx.put(key("b/count"), key(Long.toString(count)));
+                      tx.put(key("f/count"), key(Long.toString(count)));
+                      return true;
+                    },
+                    TIMEOUT);
+              }
+            },
+            Thread.ofPlatform().daemon()::start))
         .toList();
     all.forEach(CompletableFuture::join);
     assertThat(balance(kv.get(key("b/count")).orElseThrow())).isEqualTo(4L * each);

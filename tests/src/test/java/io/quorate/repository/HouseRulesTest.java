@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LineMap;
+import com.sun.source.tree.MemberSelectTree;
+import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -88,6 +91,33 @@ class HouseRulesTest {
       }
     }
     assertThat(reading).containsExactly("ConsistencyChecker.java");
+  }
+
+  /**
+   * On two cores the common pool has one thread, which the servers of concurrent tests need too. A
+   * test that joins such a task may also run it in its own thread.
+   */
+  @Test
+  void testsStartNoTaskInTheCommonPool() throws IOException {
+    Set<String> starting = Set.of("runAsync", "supplyAsync");
+    List<String> offences = new ArrayList<>();
+    for (CompilationUnitTree unit : Sources.parse(Sources.in("src/test/java"))) {
+      new TreeScanner<@Nullable Void, @Nullable Void>() {
+        @Override
+        public @Nullable Void visitMethodInvocation(
+            MethodInvocationTree call, @Nullable Void unused) {
+          if (call.getArguments().size() == 1
+              && call.getMethodSelect() instanceof MemberSelectTree method
+              && starting.contains(method.getIdentifier().toString())) {
+            offences.add(Sources.path(unit).getFileName().toString());
+          }
+          return super.visitMethodInvocation(call, null);
+        }
+      }.scan(unit, null);
+    }
+    assertThat(offences)
+        .as("give the task an executor, such as Thread.ofPlatform().daemon()::start")
+        .isEmpty();
   }
 
   private static List<String> longMethods(Path root, List<Path> sources) throws IOException {

@@ -303,13 +303,15 @@ class RegionTransactionIT {
     assertThat(lockedOnXAfter(300)).as("after a while").isEqualTo(1);
     assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
         .isGreaterThan(Duration.ofMillis(200));
-    CompletableFuture<Integer> waits = CompletableFuture.supplyAsync(() -> {
-      int locks = 1;
-      for (int i = 0; i < 60 && locks > 0; i++) {
-        locks = lockedOnXAfter(1000);
-      }
-      return locks;
-    });
+    CompletableFuture<Integer> waits = CompletableFuture.supplyAsync(
+        () -> {
+          int locks = 1;
+          for (int i = 0; i < 60 && locks > 0; i++) {
+            locks = lockedOnXAfter(1000);
+          }
+          return locks;
+        },
+        Thread.ofPlatform().daemon()::start);
     Response removed = resolve(HIGH, Resolution.newBuilder().setRolledBack(true), X);
     assertThat(removed.getResolveLocks().getReleased()).isEqualTo(1);
     assertThat(waits.join()).isZero();

@@ -175,7 +175,8 @@ class MoveCrashTest {
             .atMost(TIMEOUT)
             .until(() -> db.getAggregatedLongProperty("rocksdb.num-immutable-mem-table") > 0);
 
-        assertThat(CompletableFuture.supplyAsync(() -> life.destroy(new RegionId(99), 1, 1)))
+        assertThat(CompletableFuture.supplyAsync(
+                () -> life.destroy(new RegionId(99), 1, 1), Thread.ofPlatform().daemon()::start))
             .as("a call that needs the engine's lock")
             .succeedsWithin(TIMEOUT);
         assertThat(disk.store().has(REGION)).isTrue();

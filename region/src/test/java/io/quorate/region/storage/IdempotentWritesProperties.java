@@ -212,9 +212,11 @@ final class IdempotentWritesProperties {
       for (int i = 0; i < batch.size(); i++) {
         Outcome real = actual.get(0).get(i);
         // A read in the command may name a revision that is now below the GC safe point. Then its
-        // response cannot be recreated.
+        // response cannot be recreated. The model predicts the loss of a write at that point.
+        long sequence = batch.get(i).idempotencyKey().sequence();
         boolean lost = real instanceof Outcome.Forgotten
-            && known.containsKey(batch.get(i).idempotencyKey().sequence())
+            && known.containsKey(sequence)
+            && changedAt.getOrDefault(sequence, Long.MAX_VALUE) > model.gcSafePoint()
             && batch.get(i).command() instanceof Txn
             && model.gcSafePoint() > 0;
         expected.add(lost ? real : expected(batch.get(i)));

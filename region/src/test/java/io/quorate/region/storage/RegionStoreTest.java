@@ -135,7 +135,8 @@ final class RegionStoreTest {
   @Test
   void aReplicaStaysOutOfASharedWriteDuringAndAfterItsEnd() {
     SharedWrite write = preparePut("late");
-    assertThat(region.end(() -> assertThat(CompletableFuture.supplyAsync(write::tryBegin))
+    assertThat(region.end(() -> assertThat(CompletableFuture.supplyAsync(
+                write::tryBegin, Thread.ofPlatform().daemon()::start))
             .succeedsWithin(Duration.ofMinutes(1))
             .isEqualTo(false)))
         .isTrue();

@@ -85,8 +85,8 @@ class BadInputIT {
   private static Ended process(List<String> arguments) throws IOException, InterruptedException {
     List<String> line = ChildJvm.command(List.of("-Xmx128m"), arguments);
     Process process = new ProcessBuilder(line).start();
-    CompletableFuture<String> err =
-        CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
+    CompletableFuture<String> err = CompletableFuture.supplyAsync(
+        () -> text(process.getErrorStream()), Thread.ofPlatform().daemon()::start);
     String out = text(process.getInputStream());
     boolean ended = process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (!ended) {

@@ -361,7 +361,8 @@ final class BoundsLoads {
    * applied.
    */
   void retriedWrites() {
-    CompletableFuture<Void> writes = CompletableFuture.runAsync(this::sdkPreviousValues);
+    CompletableFuture<Void> writes =
+        CompletableFuture.runAsync(this::sdkPreviousValues, Thread.ofPlatform().daemon()::start);
     Awaitility.await()
         .atMost(BoundsCluster.TIMEOUT)
         .pollInterval(Duration.ofMillis(5))

@@ -215,7 +215,8 @@ class ReadIndexServiceTest {
       @Override
       public ReplicaId get(int index) {
         if (reads.isEmpty()) {
-          CompletableFuture.runAsync(meanwhile).join();
+          CompletableFuture.runAsync(meanwhile, Thread.ofPlatform().daemon()::start)
+              .join();
         }
         return List.of(ONE).get(index);
       }

@@ -242,7 +242,8 @@ class ChunkedTransferTest {
         transfer,
         offer(transfer),
         true,
-        () -> CompletableFuture.runAsync(() -> transfer.withdraw(GROUP))
+        () -> CompletableFuture.runAsync(
+                () -> transfer.withdraw(GROUP), Thread.ofPlatform().daemon()::start)
             .orTimeout(1, TimeUnit.MINUTES)
             .join());
 

@@ -289,7 +289,8 @@ class RangeSnapshotTransferTest {
   /** Returns whether another group's replicator can take the lock. */
   private static boolean isFree(RangeSnapshotTransfer exchange) {
     try {
-      return CompletableFuture.supplyAsync(() -> exchange.held(new GroupId(8)).isEmpty())
+      return CompletableFuture.supplyAsync(
+              () -> exchange.held(new GroupId(8)).isEmpty(), Thread.ofPlatform().daemon()::start)
           .get(60, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       return false;
