@@ -37,7 +37,7 @@ public final class PlacementVoters {
   /** What becomes of a member of the group. */
   private enum Fate {
     STAYS,
-    /** Its server continues with another directory. */
+    /** An operator has removed it, or its server continues with another directory. */
     GONE,
     /** Leaves even without a successor, as a member of etcd does. */
     REMOVED,
@@ -143,6 +143,9 @@ public final class PlacementVoters {
   }
 
   private Fate fate(MemberStatus pd) {
+    if (pd.getMemberId() == plan.getRemovedPlacement()) {
+      return Fate.GONE;
+    }
     ServerMember server = owners.get(pd.getMemberId());
     if (server == null) {
       boolean orphan = cluster.hasPlacementPlan()
@@ -186,12 +189,19 @@ public final class PlacementVoters {
         .build();
   }
 
-  /** Returns the plan that must be recorded before an operator's removal of a PD. */
+  /**
+   * Returns the plan that must be recorded before an operator's removal of a PD. It names that PD,
+   * or else the leader would choose a surplus voter by itself.
+   */
   public PlacementPlan beforeRemoval(long id) {
     boolean shrinks = voters.size() <= plan.getSize()
         && voter(id).filter(pd -> fate(pd) != Fate.GONE).isPresent();
     return shrinks
-        ? plan.toBuilder().setSize(voters.size() - 1).setSizeChosen(true).build()
+        ? plan.toBuilder()
+            .setSize(voters.size() - 1)
+            .setSizeChosen(true)
+            .setRemovedPlacement(id)
+            .build()
         : plan;
   }
 

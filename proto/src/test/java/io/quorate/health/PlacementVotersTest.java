@@ -209,6 +209,25 @@ class PlacementVotersTest {
     assertThat(problems()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void theVoterThatAnOperatorRemovesIsTheOnlyOneToLeave(long id) {
+    cluster.setPlacementPlan(voters().beforeRemoval(id));
+
+    assertThat(voters().removals()).containsExactly(id);
+    assertThat(invite(false)).isZero();
+  }
+
+  @Test
+  void aRemovalThatIsInProgressKeepsOtherVotersAndLowersTheSizeOnce() {
+    set(3, StoreState.DRAINING);
+    cluster.setPlacementPlan(voters().beforeRemoval(2));
+    assertThat(voters().removals()).containsExactly(2L);
+
+    cluster.removePlacementMembers(2);
+    assertThat(voters().beforeRemoval(2).getSize()).isEqualTo(2);
+  }
+
   @Test
   void aGroupThatAnEarlierReleaseLeftTooSmallIsReportedWithItsRepair() {
     cluster.removePlacementMembers(2).removePlacementMembers(1);

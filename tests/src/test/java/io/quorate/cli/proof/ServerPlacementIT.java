@@ -14,6 +14,8 @@ import io.quorate.cli.Quorate;
 import io.quorate.cli.ServerLines;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.MembersClient;
+import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.RecoveryClient;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.concurrent.Termination;
@@ -26,6 +28,7 @@ import io.quorate.placement.node.PlacementNode;
 import io.quorate.proto.AllocateIdsRequest;
 import io.quorate.proto.ChangeMemberResponse;
 import io.quorate.proto.ClusterCounters;
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RebuildRequest;
@@ -89,12 +92,7 @@ class ServerPlacementIT {
 
     store.close();
     ServerNode joined = server("a", 10, "--add-placement-driver --join " + address(1));
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> client.placement().group().list().join().stream()
-                .filter(ServerMembers::isVoter)
-                .count()
-            == 2);
+    await().atMost(TIMEOUT).until(() -> voters(client.placement().group()).size() == 2);
     complete(() -> client.placement().group().remove(1));
     write(client);
     first.close();
@@ -239,11 +237,43 @@ class ServerPlacementIT {
     write(client);
 
     assertThat(command(50, "pd remove m3")).doesNotContain("quorate:");
-    await().atMost(TIMEOUT).until(() -> command(50, "status").contains("quorate pd resize 3"));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(command(50, "status")).contains("quorate pd resize 3"));
     assertThat(command(50, "pd resize 3")).contains("size of the PD group is 3");
     await()
         .atMost(TIMEOUT)
         .until(() -> command(50, "status").contains("survives  1 further failure"));
+  }
+
+  @Test
+  void aRemovalThatStopsAfterItsFirstStepTakesOnlyTheNamedVote() {
+    startThree(10);
+    PlacementClient placement = client(10).placement();
+    MembersClient group = placement.group();
+    ConditionFactory retrying = await().atMost(TIMEOUT).ignoreExceptions();
+    ListStoresResponse before =
+        retrying.until(() -> placement.stores().join(), all -> all.getServersCount() == 3);
+    // By its own choice, the leader would be the last to leave.
+    long leader = before.getPlacementMembersList().stream()
+        .filter(pd -> pd.getRole() == MemberStatus.Role.LEADER)
+        .findFirst()
+        .orElseThrow()
+        .getMemberId();
+
+    // The step has no effect if a server updates its record at the same time.
+    retrying.until(
+        () -> group.remove(leader).thenCompose(_ -> placement.stores()).join(),
+        after -> after.getPlacementPlan().getSize() == 2);
+
+    assertThat(retrying.until(() -> voters(group), all -> all.size() < 3))
+        .extracting(MemberStatus::getMemberId)
+        .hasSize(2)
+        .doesNotContain(leader);
+  }
+
+  private static List<MemberStatus> voters(MembersClient group) {
+    return group.list().join().stream().filter(ServerMembers::isVoter).toList();
   }
 
   /** Returns when they are ready. Their ports begin at the offset. */
