@@ -22,8 +22,10 @@
     <test.threads>3</test.threads>
     <test.heap>2g</test.heap>
     <cli.target>${maven.multiModuleProjectDirectory}/cli/target</cli.target>
+    <!-- The launcher's class path for servers. The JVM accepts class data only if its class path begins with this one. -->
+    <server.class.path>${cli.target}/quorate-cli-${project.version}.jar${path.separator}${cli.target}/lib/*</server.class.path>
     <!-- The processes that tests start have the launcher's class path, without the libraries of tests. -->
-    <process.class.path>${cli.target}/quorate-cli-${project.version}.jar${path.separator}${cli.target}/lib/*${path.separator}${cli.target}/lib/tools/*</process.class.path>
+    <process.class.path>${server.class.path}${path.separator}${cli.target}/lib/tools/*</process.class.path>
     <!-- Written in the profile cluster-tests. Processes start without it if it is missing. -->
     <process.class.data>${project.build.directory}/classes.jsa</process.class.data>
     <maven.install.skip>true</maven.install.skip>
@@ -122,7 +124,7 @@
                 <id>class-data</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>${short.lived.jvm.options} ${jvm.native.access} -Xmx1g "-XX:ArchiveClassesAtExit=${process.class.data}" -Xlog:disable "--class-path=${process.class.path}" io.quorate.cli.Quorate rehearse --seconds 1</commandlineArgs>
+                  <commandlineArgs>${short.lived.jvm.options} ${jvm.native.access} -Xmx1g "-XX:ArchiveClassesAtExit=${process.class.data}" -Xlog:disable "--class-path=${server.class.path}" io.quorate.cli.Quorate rehearse --seconds 1</commandlineArgs>
                   <timeout>300000</timeout>
                   <!-- 1: a request has failed. RehearsalIT checks that. -->
                   <successCodes><successCode>0</successCode><successCode>1</successCode></successCodes>

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the real launcher with JVM options of the user. */
 @StartsProcesses
@@ -28,6 +29,14 @@ class LauncherIT {
     assertThat(ended.exitCode()).as(ended.output()).isZero();
     assertThat(ended.output()).contains("Usage: quorate");
     return ended.output().replaceAll(" +", " ");
+  }
+
+  /** The JVM ignores class data that does not fit, and other tests then miss their deadlines. */
+  @ParameterizedTest
+  @ValueSource(strings = {"dev", "backup"})
+  void commandsAcceptTheClassDataOfTheTests(String command) throws Exception {
+    String options = Launcher.quickStart().get("QUORATE_JAVA_OPTS") + " -Xshare:on";
+    assertThat(flags(options, command, "--help")).contains(" SharedArchiveFile = /");
   }
 
   @Test
