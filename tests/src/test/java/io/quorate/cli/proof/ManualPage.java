@@ -19,10 +19,11 @@ final class ManualPage {
   private static final Pattern PROMPT = Pattern.compile("(?m)^\\$ quorate ");
   private static final long TIMEOUT_MINUTES = 5;
 
-  /** Ends the servers that the script has started. */
+  /** Prints each command with the time of its start, and ends the servers that are left. */
   private static final String PROLOGUE = """
+      trap '{ set +ex; } 2> /dev/null; kill -KILL $(jobs -p); wait; tail -n 30 ./*.log' EXIT
+      PS4='+ ${SECONDS}s '
       set -eux
-      trap 'kill -KILL $(jobs -p); wait; tail -n 30 ./*.log' EXIT
       """;
 
   /** The arguments of one call of {@code quorate}, and the output that the page shows for it. */
@@ -63,7 +64,9 @@ final class ManualPage {
         Files.writeString(bin.resolve("quorate"), "#!/bin/sh\nexec " + java + " \"$@\"\n"),
         PosixFilePermissions.fromString("rwx------"));
     Path output = directory.resolve("output");
-    ProcessBuilder builder = new ProcessBuilder("bash", "-c", PROLOGUE + script)
+    // Linux shares the processors equally among sessions. Without its own, the script would get
+    // whatever the many threads of other tests leave, and its commands would time out.
+    ProcessBuilder builder = new ProcessBuilder("setsid", "bash", "-c", PROLOGUE + script)
         .directory(directory.toFile())
         .redirectErrorStream(true)
         .redirectOutput(output.toFile());
@@ -73,8 +76,16 @@ final class ManualPage {
     try {
       shell.getOutputStream().close();
       boolean ended = shell.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+      String text = Files.readString(output);
+      // Reports cut a long message, so the cause comes first.
       assertThat(ended && shell.exitValue() == 0)
-          .as("%s", Files.readString(output))
+          .as(
+              "%s:%s%nThe whole output:%n%s",
+              ended
+                  ? "exit code " + shell.exitValue()
+                  : "no end in " + TIMEOUT_MINUTES + " minutes",
+              text.substring(Math.max(0, text.lastIndexOf("\n+ "))),
+              text)
           .isTrue();
     } finally {
       shell.descendants().forEach(ProcessHandle::destroyForcibly);
