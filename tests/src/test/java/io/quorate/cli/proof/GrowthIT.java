@@ -60,15 +60,15 @@ class GrowthIT {
     String start = String.format(Locale.ROOT, """
         $0 --port %d --no-console --timeout 3m > dev.log 2>&1 &
         dev=\\$!
-        until grep -q 'ready\\$' dev.log; do kill -0 \\$dev; sleep 0.2; done
+        (set +x; until grep -qs 'ready\\$' dev.log; do kill -0 \\$dev; sleep 0.2; done)
         """, port);
+    // A thread of another test may receive the pid of a server that has ended.
     String end = """
-        added=$(cat demo/server-*.pid)
+        added=$(sed 's|.*|/proc/&/cmdline|' demo/server-*.pid)
+        grep -q demo/server- $added
         kill $dev
         wait $dev || true
-        for pid in $added; do
-          if grep -qs quorate /proc/$pid/cmdline; then exit 1; fi
-        done
+        if grep -qs demo/server- $added; then exit 1; fi
         trap - EXIT
         """;
     ManualPage.run(
