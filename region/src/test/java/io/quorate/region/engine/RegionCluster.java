@@ -32,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,6 +88,13 @@ final class RegionCluster implements AutoCloseable {
    * merge. Store 1 leads its only region.
    */
   static RegionCluster withoutUnplannedElections(Path directory, RegionId first) {
+    List<Peer> peers = List.of(Peer.voter(1, 1), Peer.voter(2, 2), Peer.voter(3, 3));
+    RegionDescriptor region = new RegionDescriptor(first, KeyRange.ALL, RegionEpoch.FIRST, peers);
+    // While a JVM loads its classes, connections can time out. Only a cluster with the usual
+    // election timeout repeats a lost campaign, so such a cluster elects a leader first.
+    try (RegionCluster warmUp = new RegionCluster(directory.resolve("warm-up"))) {
+      warmUp.create(region, 1);
+    }
     StoreEngineConfig usual = StoreEngineConfig.defaults();
     MoveLimits moves = usual.moves();
     RegionCluster cluster = new RegionCluster(
@@ -112,8 +120,7 @@ final class RegionCluster implements AutoCloseable {
             usual.leases(),
             usual.watch(),
             usual.resolveEvery()));
-    List<Peer> peers = List.of(Peer.voter(1, 1), Peer.voter(2, 2), Peer.voter(3, 3));
-    cluster.create(new RegionDescriptor(first, KeyRange.ALL, RegionEpoch.FIRST, peers), 1);
+    cluster.create(region, 1);
     return cluster;
   }
 
@@ -218,7 +225,10 @@ final class RegionCluster implements AutoCloseable {
   }
 
   void create(RegionDescriptor region, long preferred) {
-    stores.forEach((id, store) -> store.engine().createRegion(region, id == preferred));
+    // The voters must exist when the campaign begins.
+    stores.keySet().stream()
+        .sorted(Comparator.comparing(id -> id == preferred))
+        .forEach(id -> engine(id).createRegion(region, id == preferred));
     leader(region.id());
   }
 
