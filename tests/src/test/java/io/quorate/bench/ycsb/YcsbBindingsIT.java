@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.auth.ClusterKey;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.embedded.EmbeddedCluster;
@@ -30,8 +29,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import site.ycsb.BasicDB;
 import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;
@@ -40,7 +37,7 @@ import site.ycsb.Status;
 /** Runs YCSB by etcd's API, by other bindings, and from YCSB's own command line. */
 @Timeout(300)
 class YcsbBindingsIT {
-  private static final String BASIC_RUN =
+  static final String BASIC_RUN =
       "bench ycsb run -db site.ycsb.BasicDB -p basicdb.verbose=false --workload c -threads 1";
 
   @TempDir
@@ -129,32 +126,6 @@ class YcsbBindingsIT {
     }
   }
 
-  @Test
-  void scansRunUntilTheirTimeIsOverWithoutALimitOfOperations() {
-    assertThat(quorate(
-            0,
-            "bench ycsb -t -db site.ycsb.BasicDB -p basicdb.verbose=false -p basicdb.simulatedelay=2"
-                + " --workload e --records 1000 --operations 0 --warmup 1 --seconds 4 -threads 2"))
-        .containsPattern("\nscan +[1-9]");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"hdrhistogram", "histogram", "timeseries", "raw"})
-  void everyMeasurementTypeGivesAPage(String type) {
-    Path page = directory.resolve("page.html");
-    String output = quorate(
-        0,
-        BASIC_RUN + " --operations 50 -p measurement.trackjvm=true -p measurementtype=" + type,
-        "--html",
-        page);
-    assertThat(ResultPage.read(page).get(0).table())
-        .containsPattern("\nread +50 +\\d")
-        .contains("client's heap in MB")
-        .doesNotContain("used_mem", "NaN", "bucket");
-    assertThat(output.lines().filter(line -> line.matches("READ,\\d+,\\d+")))
-        .hasSize(type.equals("raw") ? 50 : 0);
-  }
-
   /** BasicDB returns no fields, so every check fails. */
   @Test
   void aStoppedRunLeavesItsTableAndPageWithTheWrongValues() throws Exception {
@@ -224,34 +195,6 @@ class YcsbBindingsIT {
         Thread.currentThread().interrupt();
         return Status.ERROR;
       }
-    }
-  }
-
-  @Test
-  void jsonHasOnlyTheMeasuredOperations() throws IOException {
-    String output =
-        quorate(0, BASIC_RUN + " --operations 30 --rate 100 --warmup 1 --json -p status=false");
-    assertThat(new ObjectMapper().readTree(output))
-        .filteredOn(row -> row.path("measurement").asText().equals("Operations"))
-        .singleElement()
-        .satisfies(row -> assertThat(row.path("value").asInt()).isEqualTo(30));
-  }
-
-  @Test
-  void failsIfTheBindingThrows() {
-    assertThat(quorate(
-            ExitCode.NO,
-            "bench ycsb run --workload c -threads 1 -db",
-            ThrowingBinding.class.getName()))
-        .contains("broken binding", "completed no operation");
-  }
-
-  /** Throws at each read. */
-  public static final class ThrowingBinding extends BasicDB {
-    @Override
-    public Status read(
-        String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
-      throw new IllegalStateException("broken binding");
     }
   }
 }
