@@ -13,6 +13,7 @@ import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.serve.RegionHost;
+import io.quorate.store.StoreConfig.RaftTimings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,10 @@ class CorruptLogIT {
   private static final int KEYS = 60;
   private static final int ROUNDS_MAX = 5;
 
+  /** Only the unreadable log may end a leadership, and no pause of a busy machine. */
+  private static final RaftTimings PATIENT =
+      new RaftTimings(Duration.ofSeconds(10), Duration.ofMillis(200));
+
   private static ConditionFactory await() {
     return Awaitility.await()
         .atMost(TIMEOUT)
@@ -52,6 +57,8 @@ class CorruptLogIT {
         .with(Setting.STORE_LIMIT_REMOVE_PEER, "6000");
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(3)
+        .pds(1)
+        .configureStores(config -> config.withRaft(PATIENT))
         .configurePds(config -> config.withSchedules(hasty))
         .start()) {
       cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("before"));
@@ -60,7 +67,7 @@ class CorruptLogIT {
       await()
           .until(() -> IntStream.rangeClosed(1, 3)
               .allMatch(number -> Engines.of(cluster, number).region(region).isPresent()));
-      Peer leader = leader(cluster);
+      Peer leader = ReportedLeader.of(cluster);
       int leading = number(cluster, leader);
       int away = leading % 3 + 1;
       RegionHost host = Engines.of(cluster, leading).region(region).orElseThrow();
@@ -73,7 +80,7 @@ class CorruptLogIT {
         for (int i = 0; i < KEYS; i++) {
           cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8(prefix + i + "-"));
         }
-        assertThat(leader(cluster)).isEqualTo(leader);
+        assertThat(ReportedLeader.of(cluster)).isEqualTo(leader);
         long last = host.appliedIndex();
         corrupt(Engines.of(cluster, leading).database(), prefix + "30-");
 
@@ -87,7 +94,8 @@ class CorruptLogIT {
                     .isPresent());
         rounds++;
       } while (host.leading() && rounds < ROUNDS_MAX);
-      await().until(() -> !leader(cluster).equals(leader));
+      await().untilAsserted(() -> assertThat(host.failure().orElse("")).contains("is corrupt"));
+      await().until(() -> !ReportedLeader.of(cluster).equals(leader));
       cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("after"));
       await().untilAsserted(() -> {
         Located now = region(cluster);
@@ -106,10 +114,6 @@ class CorruptLogIT {
 
   private static Located region(EmbeddedCluster cluster) {
     return cluster.client().placement().lookup(KeyRange.ALL, 0).join().regions().get(0);
-  }
-
-  private static Peer leader(EmbeddedCluster cluster) {
-    return region(cluster).leader().orElseThrow();
   }
 
   private static int number(EmbeddedCluster cluster, Peer peer) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import io.quorate.model.StoreId;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
@@ -70,16 +69,7 @@ class FailedDiskIT {
   }
 
   private static StoreId leader(EmbeddedCluster cluster) {
-    return cluster
-        .client()
-        .placement()
-        .lookup(KeyRange.ALL, 0)
-        .join()
-        .regions()
-        .get(0)
-        .leader()
-        .orElseThrow()
-        .store();
+    return ReportedLeader.of(cluster).store();
   }
 
   /**

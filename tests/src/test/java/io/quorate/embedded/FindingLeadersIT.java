@@ -121,8 +121,8 @@ class FindingLeadersIT {
   }
 
   private static StoreDescriptor leader(EmbeddedCluster cluster) {
+    StoreId leader = ReportedLeader.of(cluster).store();
     RegionListing listing = cluster.client().placement().lookup(KeyRange.ALL, 1).join();
-    StoreId leader = listing.regions().get(0).leader().orElseThrow().store();
     return listing.stores().stream()
         .filter(store -> store.id().equals(leader))
         .findAny()
