@@ -4,15 +4,14 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Marks a test class that starts servers as processes. Such classes would starve each other, so
- * they run one after the other, on the thread of JUnit's engine. Unlike a lock, this leaves the
- * other threads free for the other classes.
+ * Marks a test class that starts servers as processes. Their cold JVMs need all processors of a
+ * small machine: beside other classes they miss their deadlines, and make those lose their leaders.
+ * So such classes run alone, after the others.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@Execution(ExecutionMode.SAME_THREAD)
+@Isolated
 public @interface StartsProcesses {}

@@ -64,9 +64,7 @@ final class ManualPage {
         Files.writeString(bin.resolve("quorate"), "#!/bin/sh\nexec " + java + " \"$@\"\n"),
         PosixFilePermissions.fromString("rwx------"));
     Path output = directory.resolve("output");
-    // Linux shares the processors equally among sessions. Without its own, the script would get
-    // whatever the many threads of other tests leave, and its commands would time out.
-    ProcessBuilder builder = new ProcessBuilder("setsid", "bash", "-c", PROLOGUE + script)
+    ProcessBuilder builder = new ProcessBuilder("bash", "-c", PROLOGUE + script)
         .directory(directory.toFile())
         .redirectErrorStream(true)
         .redirectOutput(output.toFile());
