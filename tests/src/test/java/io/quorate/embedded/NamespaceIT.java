@@ -464,6 +464,29 @@ class NamespaceIT {
     assertThat(keys(blog)).containsExactly(A);
   }
 
+  /** With one store, the new namespace is on the store to which the old stream leads. */
+  @Test
+  void aClientThatWasIdleDuringADropReachesTheNewNamespaceOfThatName() throws Exception {
+    try (NamespaceCluster single = new NamespaceCluster(1)) {
+      QuorateClient idle = single.create("old", settings());
+      int id = single.operator.namespaces().show("old").join().getInfo().getId();
+      idle.blocking().put(A, A);
+
+      single.operator.namespaces().drop("old").join();
+      eventually().untilAsserted(() -> {
+        single.operator.blocking().put(A, A);
+        assertThat(Engines.of(single.processes, 1).regions())
+            .noneMatch(region -> NamespaceKeys.of(region.descriptor().range()) == id);
+      });
+      single.create("old", settings()).blocking().put(A, Z);
+
+      eventually()
+          .ignoreException(RefusedException.class)
+          .untilAsserted(
+              () -> assertThat(idle.blocking().get(A).orElseThrow().value()).isEqualTo(Z));
+    }
+  }
+
   @Test
   void simultaneousCreationsGetDifferentRegions() {
     List<String> names = IntStream.range(0, 8).mapToObj(i -> "many-" + i).toList();

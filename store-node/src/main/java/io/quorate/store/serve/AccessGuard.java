@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -56,6 +57,9 @@ public final class AccessGuard {
    */
   private final boolean rootOnly;
 
+  /** Whether the namespace of the users is dropped, so that they cannot be fetched any more. */
+  private final BooleanSupplier usersDropped;
+
   private volatile LeaseAccess.KeyFinder leaseKeys = (lease, ranges) ->
       CompletableFuture.failedFuture(new IllegalStateException("the store is starting"));
 
@@ -66,7 +70,7 @@ public final class AccessGuard {
   private volatile @Nullable TxnDelegate delegate;
 
   public AccessGuard(RegionDispatch regions, Optional<AuthView> view, DataAudit audit) {
-    this(regions, UnaryOperator.identity(), view.orElse(null), audit, false);
+    this(regions, UnaryOperator.identity(), view.orElse(null), audit, false, () -> false);
   }
 
   private AccessGuard(
@@ -74,7 +78,8 @@ public final class AccessGuard {
       UnaryOperator<RegionDispatch> limit,
       @Nullable AuthView view,
       DataAudit audit,
-      boolean rootOnly) {
+      boolean rootOnly,
+      BooleanSupplier usersDropped) {
     this.regions = limit.apply((envelope, request, sink) -> {
       if (request.getDelegated()) {
         coordinate(request, sink);
@@ -83,6 +88,7 @@ public final class AccessGuard {
       }
     });
     this.rootOnly = rootOnly;
+    this.usersDropped = usersDropped;
     this.view = view;
     this.audit = audit;
   }
@@ -113,12 +119,16 @@ public final class AccessGuard {
 
   /** Returns a guard that admits this one's root to the regions of another namespace. */
   AccessGuard forOperators(RegionDispatch other) {
-    return new AccessGuard(other, UnaryOperator.identity(), view, audit, true);
+    return new AccessGuard(other, UnaryOperator.identity(), view, audit, true, usersDropped);
   }
 
   /** Returns a guard for the users of another namespace. */
-  AccessGuard forUsers(RegionDispatch other, UnaryOperator<RegionDispatch> limit, AuthView users) {
-    return new AccessGuard(other, limit, users, audit, false);
+  AccessGuard forUsers(
+      RegionDispatch other,
+      UnaryOperator<RegionDispatch> limit,
+      AuthView users,
+      BooleanSupplier dropped) {
+    return new AccessGuard(other, limit, users, audit, false, dropped);
   }
 
   private static Optional<AuthError> refusal(
@@ -198,7 +208,14 @@ public final class AccessGuard {
                       principal,
                       onAuthFailure));
                 },
-                failure -> sink.accept(unreachable(request))));
+                failure -> {
+                  if (usersDropped.getAsBoolean()) {
+                    sink.accept(refused(request, AuthError.INVALID_TOKEN.text()));
+                    onAuthFailure.accept(AuthError.INVALID_TOKEN);
+                  } else {
+                    sink.accept(unreachable(request));
+                  }
+                }));
   }
 
   /** A region believes the revision of a request with a witness. */

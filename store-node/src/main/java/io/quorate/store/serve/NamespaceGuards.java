@@ -80,7 +80,10 @@ public final class NamespaceGuards {
     AccessGuard guard = selection.isByOperator()
         ? ofDefault.forOperators(regions)
         : ofDefault.forUsers(
-            regions, next -> limited(id, own.limit(), next), clients.get().users(id));
+            regions,
+            next -> limited(id, own.limit(), next),
+            clients.get().users(id),
+            () -> table.get().isDropped(id));
     if (!selection.caller().isSystem()) {
       guard.start(id, clients.get().of(id), dispatch.engine(), memory.of(id));
     }
